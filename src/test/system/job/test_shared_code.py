@@ -93,6 +93,25 @@ def test_a_project_travels_only_with_consent_and_each_correction_is_made_once(us
 
 
 @pytest.mark.slow
+def test_a_forgotten_share_needs_only_the_first_machines_command_again(user, share):
+    project = Project(user, "north")
+    project.write("rows.txt", "1\n")
+    project.write("tuner/__init__.py", "open('rows.txt').close()\n")
+    north = share()
+    south = receive(user, await_token(north), "--accept-code")
+    await_line(north, "--share rows.txt")
+    await_line(south, WAITS)
+
+    north.process.send_signal(signal.SIGTERM)
+    north.end()
+    north = share("--share", "rows.txt", *MODULE)
+
+    project.await_steps(north=north, south=south)
+    assert project.finish(north, south) == [0, 0]
+    assert f"and runs {' '.join(MODULE)}" in south.printed()
+
+
+@pytest.mark.slow
 def test_a_live_machine_takes_the_new_code_of_a_first_machine_that_was_killed(user, share):
     project = Project(user, "north")
     north = share()

@@ -270,19 +270,19 @@ public final class Attempts implements StateMachine<Void> {
                 source -> {
                     if (hasThisCode(source)) {
                         terminal.notice(
-                                "the run has no correction for this machine; when the cause is mended, this command joins it again");
+                                "the run trains without this machine; when the cause is mended, this command joins it again");
                         end(last);
                     } else {
                         review(source);
                     }
                 },
                 failure -> {
-                    terminal.notice("no corrected code comes: " + failure.getMessage());
+                    terminal.notice("the command with --share-code was not typed again: " + failure.getMessage());
                     end(last);
                 });
     }
 
-    /** A leader whose script is still starting may yet meet this machine's error. And a standby may have missed a correction. */
+    /** A run that does not train yet may need this machine, so its user may yet add a forgotten file. And a standby may have missed a correction. */
     private boolean decidesWait(Source source) {
         if (source.code().isEmpty() || source.isStarting() && hasThisCode(source)) {
             return false;

@@ -12,7 +12,7 @@ public interface AttemptsPort {
      * What one machine says about its code.
      *
      * @param code empty if it shares none
-     * @param isStarting whether it leads a run in which no script has started well yet
+     * @param isStarting whether it leads a run that does not train yet
      */
     record Source(String address, Optional<CodeVersion> code, boolean leads, boolean isStarting) {}
 

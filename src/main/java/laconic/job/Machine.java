@@ -39,7 +39,7 @@ public final class Machine implements StateMachine<Machine.Event> {
     /** This machine can no longer take part in the election. */
     record Excluded(Ending why) implements Event {}
 
-    /** The leader's progress line. */
+    /** The leader's progress line. An empty one comes from a standby, and says that a machine is on its way. */
     record Progress(String line) implements Event {}
 
     /** A write of this machine's votes hangs. */
@@ -234,7 +234,8 @@ public final class Machine implements StateMachine<Machine.Event> {
             }
             case Excluded excluded -> abort(excluded.why());
             case Progress shared -> {
-                if (phases.is(Phase.FOLLOWING)) {
+                heardLeader = host.now();
+                if (phases.is(Phase.FOLLOWING) && !shared.line().isEmpty()) {
                     port.showProgress(shared.line());
                 }
             }
@@ -291,6 +292,10 @@ public final class Machine implements StateMachine<Machine.Event> {
     private void review() {
         long announced = port.announcements();
         heardLeader = standing.hearsLeader() || announced != announcements ? host.now() : heardLeader;
+        if (announced != announcements && !standing.hearsLeader() && !job.hasFixedLeader()) {
+            // A machine without a port hears no announcement itself.
+            voting.accept(new Voting.ShareProgress(standing.term(), ""));
+        }
         announcements = announced;
         port.follow(standing, copy);
         if (!job.hasFixedLeader()) {

@@ -74,7 +74,15 @@ final class Succession {
             terminal.notice("waiting up to " + timeout.toSeconds()
                     + " s for the run's other machines, which may have a newer model");
         }
-        return steps.until(() -> !server.lacksFormerMembers(), timeout);
+        return awaitFormerMembers(timeout);
+    }
+
+    /** The time begins anew at each word of a machine that receives its files, or installs its packages. */
+    private CompletableFuture<Boolean> awaitFormerMembers(Duration timeout) {
+        long announced = server.announcements();
+        return steps.until(() -> !server.lacksFormerMembers() || server.announcements() != announced, timeout)
+                .thenCompose(inTime ->
+                        inTime && server.lacksFormerMembers() ? awaitFormerMembers(timeout) : Steps.done(inTime));
     }
 
     /** Without a live member the model comes from a checkpoint, and the keeper may have a newer one than this machine. */

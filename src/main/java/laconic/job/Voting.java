@@ -137,7 +137,8 @@ public final class Voting implements StateMachine<Voting.Event> {
         if (received.message() instanceof ElectionMessage.Dismissal end && end.term() == standing.term()) {
             machine.accept(new Machine.Dismissed(new Ending(end.exitCode(), end.cause(), end.reason())));
         }
-        if (received.message() instanceof ElectionMessage.Progress progress && progress.term() == standing.term()) {
+        if (received.message() instanceof ElectionMessage.Progress progress
+                && (progress.term() == standing.term() || progress.line().isEmpty())) {
             machine.accept(new Machine.Progress(progress.line()));
         }
         election.onMessage(received.from(), received.message(), host.now());

@@ -44,7 +44,7 @@ class AttemptsTest {
     }
 
     @Test
-    void aMachineWhoseScriptFailsFirstWaitsForTheLeadersScript() {
+    void aRefusedMachineWaitsWhileTheRunDoesNotTrain() {
         sources = List.of(leader(1, true));
         start(Attempts.Code.SHARED);
         endMachine(2, false);
@@ -58,7 +58,7 @@ class AttemptsTest {
     }
 
     @Test
-    void itEndsWithItsOwnCodeWhenTheLeadersScriptStartsWell() {
+    void itEndsWithItsOwnCodeWhenTheRunTrainsWithoutIt() {
         sources = List.of(leader(1, true));
         start(Attempts.Code.SHARED);
         endMachine(2, false);
@@ -66,7 +66,7 @@ class AttemptsTest {
         host.pass(MOMENT);
 
         assertThat(exit.getNow(null).exitCode()).isEqualTo(2);
-        assertThat(lines).last().asString().startsWith("the run has no correction for this machine");
+        assertThat(lines).last().asString().startsWith("the run trains without this machine");
     }
 
     @Test

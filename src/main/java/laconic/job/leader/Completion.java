@@ -7,7 +7,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import laconic.actor.member.ClusterMember;
 import laconic.experiment.BadInputException;
@@ -76,11 +75,6 @@ final class Completion {
                         || asksMember()
                         || initial.gossipsInFragments()
                         || !initial.faults().limits().isEmpty());
-    }
-
-    /** Whether this machine's own script has described its model. */
-    boolean hasAnswer() {
-        return !isResumed && initial.needsScript() && first.state() == Future.State.SUCCESS;
     }
 
     boolean hasFailed() {

@@ -115,9 +115,9 @@ public final class LocalServer implements ServerPort {
                 isEnding || line.isClosed()));
     }
 
-    /** Whether no script has started well in this term, as far as this machine knows. */
+    /** Whether the training has not begun in this term. */
     public boolean isStarting() {
-        return run.flatMap(ServedRun::progress).isEmpty() && (completion == null || !completion.hasAnswer());
+        return run.flatMap(ServedRun::progress).isEmpty();
     }
 
     @Override
