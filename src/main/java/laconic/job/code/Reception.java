@@ -16,6 +16,7 @@ import laconic.network.call.Poll;
 import laconic.network.call.RunCall;
 import laconic.network.connection.Silence;
 import laconic.network.socket.Failures;
+import laconic.network.socket.HostPort;
 import laconic.network.socket.Proxy;
 import laconic.process.Timeouts;
 
@@ -39,9 +40,11 @@ public final class Reception implements AutoCloseable {
         poll.answers().forEach((address, version) -> sources.add(version.at(address)));
         IOException failure = poll.failures().get(caller.addresses().getFirst());
         try {
-            boolean hasProxy = sources.isEmpty() && caller.hasProxy();
+            if (sources.isEmpty()) { // A variable that names no proxy is bad input.
+                caller.proxies().proxyFor(HostPort.parse(caller.addresses().getFirst()));
+            }
             return new AttemptsPort.Answers(
-                    sources, duration -> Silence.sentence(caller.token(), duration, failure, hasProxy));
+                    sources, duration -> Silence.sentence(caller.token(), duration, failure, caller.proxies()));
         } catch (Proxy.Denied e) {
             throw new BadInputException(e.getMessage(), e);
         }

@@ -10,8 +10,6 @@ import laconic.network.auth.SharedInvitation;
 import laconic.network.auth.TlsIdentity;
 import laconic.network.auth.Token;
 import laconic.network.connection.Access;
-import laconic.network.socket.HostPort;
-import laconic.network.socket.Proxy;
 import laconic.network.socket.ProxySettings;
 
 /** Makes {@link RunCall}s to one run, as its owner or with a token. */
@@ -58,8 +56,8 @@ public final class Caller {
         return addresses;
     }
 
-    public boolean hasProxy() throws Proxy.Denied {
-        return access.proxies().proxyFor(HostPort.parse(addresses.get(0))) != null;
+    public ProxySettings proxies() {
+        return access.proxies();
     }
 
     /**

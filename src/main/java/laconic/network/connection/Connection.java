@@ -4,11 +4,16 @@ import io.netty.channel.ChannelFuture;
 import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
+import laconic.compress.coding.Sha256;
 import laconic.network.auth.TlsIdentity;
 import laconic.network.socket.Lifetime;
 import laconic.network.socket.TcpConnection;
@@ -192,5 +197,14 @@ public final class Connection implements AutoCloseable {
     @Override
     public void close() {
         tcp.close();
+    }
+
+    /** Both ends get the same hash, unless a router, a tunnel or a proxy has changed an address. */
+    public long hashOfEnds() {
+        String ends = Stream.of(tcp.localAddress(), tcp.remoteAddress())
+                .map(each -> Arrays.toString(each.getAddress().getAddress()) + each.getPort())
+                .sorted()
+                .collect(Collectors.joining());
+        return ByteBuffer.wrap(Sha256.of(ends.getBytes(StandardCharsets.UTF_8))).getLong();
     }
 }

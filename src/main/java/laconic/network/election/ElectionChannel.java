@@ -3,6 +3,8 @@ package laconic.network.election;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -27,12 +29,17 @@ final class ElectionChannel {
 
     private final TcpConnection tcp;
     private final Semaphore room = new Semaphore(QUEUE);
+    private final byte[] ends;
+
+    /** Null until the accepting end has told its {@link #ends}. */
+    private volatile Boolean isDirect;
 
     private volatile long heard = System.nanoTime();
     private volatile CompletableFuture<Boolean> nextSign = new CompletableFuture<>();
 
     ElectionChannel(Connection connection) {
         tcp = connection.tcp();
+        ends = ByteBuffer.allocate(Long.BYTES).putLong(connection.hashOfEnds()).array();
         tcp.closed().thenRun(() -> nextSign.complete(false));
     }
 
@@ -42,6 +49,27 @@ final class ElectionChannel {
                 HEARTBEAT_MILLIS + Timeouts.millis(Timeouts.current().leader());
         tcp.exchangeHeartbeats(HEARTBEAT_MILLIS, silenceMillis, () -> send(HEARTBEAT));
         tcp.readMessages(Integer.BYTES, MESSAGE_BYTES_MAX, message -> onMessage(message, receiver));
+    }
+
+    /** For the accepting end, before any other message. */
+    void tellEnds() {
+        send(ends);
+    }
+
+    /** For the dialling end: a receiver that takes the message of {@link #tellEnds} for itself. */
+    Receiver afterEnds(Receiver receiver) {
+        return message -> {
+            if (isDirect == null) {
+                isDirect = Arrays.equals(message, ends);
+            } else {
+                receiver.onMessage(message);
+            }
+        };
+    }
+
+    /** Whether nothing lies between the two ends. A tunnel or a router may close the connection of a live machine. */
+    boolean isDirect() {
+        return Boolean.TRUE.equals(isDirect);
     }
 
     private void onMessage(ByteBuf message, Receiver receiver) throws IOException {

@@ -6,6 +6,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -50,7 +51,7 @@ public final class ElectionLinks {
         /** Another machine answers at this machine's address. */
         void onPlaceLost();
 
-        /** The connection to an address of the invitation has closed. */
+        /** A direct connection to an address of the invitation has closed, so the process there has probably ended. */
         void onDisconnected(int place);
 
         /** This machine can never take part. */
@@ -97,6 +98,9 @@ public final class ElectionLinks {
     private final Map<String, ElectionChannel> dialled = new ConcurrentHashMap<>();
     /** By place, since when that machine refuses this one. */
     private final Map<Integer, Long> refusing = new ConcurrentHashMap<>();
+
+    /** The names that two machines have used at once. */
+    private final Set<String> namesakes = ConcurrentHashMap.newKeySet();
 
     private final AtomicInteger ownPlace;
 
@@ -234,10 +238,12 @@ public final class ElectionLinks {
         hasMetAnother = true;
         ElectionChannel channel = new ElectionChannel(connection);
         dialled.put(welcome.name(), channel);
-        start(channel, message -> receiver.onRequest(welcome.name(), message));
+        start(channel, channel.afterEnds(message -> receiver.onRequest(welcome.name(), message)));
         return channel.closed().thenRun(() -> {
             dialled.remove(welcome.name(), channel);
-            receiver.onDisconnected(place);
+            if (channel.isDirect()) {
+                receiver.onDisconnected(place);
+            }
         });
     }
 
@@ -274,9 +280,25 @@ public final class ElectionLinks {
                 connection.welcomeAndClose(new Welcome(id, ""));
             } else {
                 connection.welcome(new Welcome(id, ""));
+                caller.channel.tellEnds();
                 admit(machine, caller, place);
+                warnOfNamesake(machine, caller);
             }
         });
+    }
+
+    /** Only a new heartbeat shows that the other machine lives. It may be this machine's earlier process, with a lost disk. */
+    private void warnOfNamesake(String machine, Caller caller) {
+        caller.pass.provenName().ifPresent(name -> callers.forEach((other, known) -> {
+            if (!other.equals(machine) && known.pass.provenName().equals(Optional.of(name))) {
+                known.channel.isHeardWithin(SIGN_OF_LIFE_NANOS).thenAccept(lives -> {
+                    if (lives && namesakes.add(name)) {
+                        notices.accept("warning: two machines use the token of " + name + ", at " + known.host
+                                + " and " + caller.host + "; laconic remove " + name + " would end both");
+                    }
+                });
+            }
+        }));
     }
 
     /** A voter's identity begins with its name. Under a fixed leader an identity outlives its name, and has no vote. */

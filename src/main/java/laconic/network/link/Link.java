@@ -3,18 +3,13 @@ package laconic.network.link;
 import io.netty.handler.codec.DecoderException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import laconic.compress.coding.Sha256;
 import laconic.network.connection.Connection;
 import laconic.network.socket.Failures;
 import laconic.network.socket.Lifetime;
@@ -47,9 +42,11 @@ public final class Link {
     static final int BULK_CONNECTIONS_MAX = 32;
 
     private static final Logger LOG = LoggerFactory.getLogger("laconic.cluster");
+    private static final Logger NOTICES = LoggerFactory.getLogger("laconic.notice");
 
     private static final int COMPARED_MAX = 8 << 20;
     private static final long GOODBYE_MILLIS = 1000;
+    private static final long TOLD_OUTAGE_NANOS = 1_000_000_000L;
 
     private record Unsent(String from, String to, ByteBuffer content) {}
 
@@ -71,6 +68,7 @@ public final class Link {
     private final List<TcpConnection> connections = new ArrayList<>();
 
     private volatile Presence.Verdict verdict = Presence.Verdict.HEARD;
+    private long changedNanos;
     private boolean resumes = true;
     private boolean dials;
     private Runnable whileInterrupted = () -> {};
@@ -143,7 +141,7 @@ public final class Link {
     public void attach(Connection control) {
         TcpConnection tcp = control.tcp();
         PacketCodec codec = new PacketCodec();
-        long ends = hashOfEnds(tcp);
+        long ends = control.hashOfEnds();
         adopt(tcp, () -> {
             closeConnections();
             connections.add(tcp);
@@ -201,15 +199,6 @@ public final class Link {
         });
     }
 
-    /** Both ends get the same hash, unless a router, a tunnel or a proxy has changed an address. */
-    private static long hashOfEnds(TcpConnection connection) {
-        String ends = Stream.of(connection.localAddress(), connection.remoteAddress())
-                .map(each -> Arrays.toString(each.getAddress().getAddress()) + each.getPort())
-                .sorted()
-                .collect(Collectors.joining());
-        return ByteBuffer.wrap(Sha256.of(ends.getBytes(StandardCharsets.UTF_8))).getLong();
-    }
-
     private void onPath(boolean isDirect, boolean isOnLoopback) {
         presence.onPath(isDirect && !dials); // A laptop that leaves its network may close its own connections.
         filler.onPath(isDirect && isOnLoopback);
@@ -226,7 +215,7 @@ public final class Link {
         follow(Presence.Verdict.INTERRUPTED);
     }
 
-    /** The machine's log gets a line for each change. */
+    /** The machine's log gets a line for each change, and its terminal one for each outage that the link has survived. */
     private void follow(Presence.Verdict now) {
         if (now != verdict) {
             String state = switch (now) {
@@ -235,6 +224,10 @@ public final class Link {
                 case LOST -> "lost";
             };
             Filler.LOG.debug("the link to {} is {}", peer, state);
+            if (now == Presence.Verdict.HEARD && System.nanoTime() - changedNanos > TOLD_OUTAGE_NANOS) {
+                NOTICES.info("a link of this machine is back after a short outage, and has lost nothing");
+            }
+            changedNanos = System.nanoTime();
         }
         verdict = now;
     }

@@ -53,9 +53,8 @@ public final class WorkerEndpoint extends Endpoint {
 
     private static final String MOVED = "the lead has moved";
 
-    /** The proxy on the way to the server endpoint; null for none. */
-    private final Proxy proxy;
 
+    private final ProxySettings proxies;
     private final Consumer<String> notices;
     private final CompletableFuture<Welcome> welcome = new CompletableFuture<>();
     private final CompletableFuture<String> refusal = new CompletableFuture<>();
@@ -79,8 +78,10 @@ public final class WorkerEndpoint extends Endpoint {
 
     public WorkerEndpoint(Access access, Consumer<String> notices) throws ClusterException {
         super(access);
+        proxies = access.proxies();
+        Proxy proxy;
         try {
-            proxy = access.proxies().proxyFor(HostPort.parse(token().addresses().get(0)));
+            proxy = proxies.proxyFor(HostPort.parse(token().addresses().get(0)));
         } catch (Proxy.Denied e) {
             throw ClusterException.badInput(e.getMessage(), e);
         }
@@ -142,7 +143,7 @@ public final class WorkerEndpoint extends Endpoint {
     }
 
     private String silence(String duration) {
-        return Silence.sentence(token(), duration, obstacle, proxy != null);
+        return Silence.sentence(token(), duration, obstacle, proxies);
     }
 
     /** @param check gives a sentence if this endpoint must not take part in a run with these terms. A restarted server may have other terms */

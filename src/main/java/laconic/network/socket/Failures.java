@@ -2,6 +2,7 @@ package laconic.network.socket;
 
 import io.netty.handler.codec.DecoderException;
 import java.io.IOException;
+import java.net.UnknownHostException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.regex.Matcher;
@@ -43,6 +44,11 @@ public final class Failures {
     public static boolean isOfNetwork(Throwable failure) {
         Throwable cause = cause(failure);
         return cause instanceof IOException || cause instanceof DecoderException;
+    }
+
+    /** Whether a host's name has given no address. */
+    public static boolean isOfLookUp(Throwable failure) {
+        return failure instanceof UnknownHostException || failure.getCause() != null && isOfLookUp(failure.getCause());
     }
 
     /** Logs a failure, with a warning unless {@link #isOfNetwork}. */

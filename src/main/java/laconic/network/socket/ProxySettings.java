@@ -27,6 +27,12 @@ public record ProxySettings(Map<String, String> environment) {
         return isDirect ? null : Proxy.parse(variable, value(variable));
     }
 
+    /** Whether {@code all_proxy} names a proxy that {@link #proxyFor} passes over. */
+    public boolean ignoresAllProxy() {
+        return value(spelling("https_proxy")).isEmpty()
+                && value(spelling("all_proxy")).matches("(?i)socks.*://.*");
+    }
+
     private String spelling(String variable) {
         return value(variable).isEmpty() ? variable.toUpperCase(Locale.ROOT) : variable;
     }

@@ -8,8 +8,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import laconic.Ports;
 import laconic.network.auth.SharedInvitation;
 import laconic.network.routing.Relay;
 import org.junit.jupiter.api.AfterEach;
@@ -97,7 +99,7 @@ class ElectionNetworkTest {
         first.leadTo(north.port());
         var stranger = new SharedInvitation(invitation.token().addresses(), SECRET + "x", "");
 
-        Machine failing = new Machine("south", stranger, notice -> {
+        Machine failing = new Machine("south", stranger, 0, notice -> {
             throw new IllegalStateException("a bug");
         });
 
@@ -107,17 +109,43 @@ class ElectionNetworkTest {
         assertThat(north.events).containsExactly("place 0");
     }
 
+    /** A relay stands for a tunnel here. */
+    @Test
+    void onlyADirectConnectionsEndSpeaksForTheEndOfItsMachine() throws Exception {
+        int port = Ports.handOver(Ports.reserve());
+        var mixed = new SharedInvitation(List.of(first.address(), "127.0.0.1:" + port), SECRET, "");
+        Machine behindTunnel = new Machine("north", mixed, 0, notice -> {});
+        Machine direct = new Machine("east", mixed, port, notice -> {});
+        first.leadTo(behindTunnel.port());
+        Machine south = new Machine("south", mixed, 0, notice -> {});
+        await().atMost(TIMEOUT).until(() -> {
+            behindTunnel.network.links().broadcast(new byte[1]);
+            direct.network.links().broadcast(new byte[1]);
+            return south.heard.size() == 2;
+        });
+
+        int before = first.connections();
+        behindTunnel.network.links().disconnect();
+        await().atMost(TIMEOUT).until(() -> first.connections() > before + 1);
+        direct.network.close();
+
+        await().atMost(TIMEOUT).until(() -> south.disconnected.contains(1));
+        assertThat(south.disconnected).doesNotContain(0);
+    }
+
     private final class Machine implements ElectionLinks.Receiver {
 
         private final List<String> events = new CopyOnWriteArrayList<>();
+        private final List<Integer> disconnected = new CopyOnWriteArrayList<>();
+        private final Set<String> heard = ConcurrentHashMap.newKeySet();
         private final ElectionNetwork network;
 
         Machine(String id) throws Exception {
-            this(id, invitation, notice -> {});
+            this(id, invitation, 0, notice -> {});
         }
 
-        Machine(String id, SharedInvitation own, Consumer<String> notices) throws Exception {
-            network = new ElectionNetwork(own.token(), Optional.of(own.identity()), 0, id, this, notices);
+        Machine(String id, SharedInvitation own, int port, Consumer<String> notices) throws Exception {
+            network = new ElectionNetwork(own.token(), Optional.of(own.identity()), port, id, this, notices);
             opened.add(network);
             network.start();
         }
@@ -135,7 +163,9 @@ class ElectionNetworkTest {
         }
 
         @Override
-        public void onRequest(String from, byte[] request) {}
+        public void onRequest(String from, byte[] request) {
+            heard.add(from);
+        }
 
         @Override
         public void onAnswer(String from, byte[] answer) {}
@@ -151,7 +181,9 @@ class ElectionNetworkTest {
         }
 
         @Override
-        public void onDisconnected(int place) {}
+        public void onDisconnected(int place) {
+            disconnected.add(place);
+        }
 
         @Override
         public void onRefused(String sentence) {

@@ -45,6 +45,7 @@ class TokenRightsTest {
             new Access(TlsIdentity.create(), lima, new ProxySettings(Map.of())).dialer(lima.serverName());
     private final List<ElectionNetwork> networks = new ArrayList<>();
     private final CompletableFuture<String> exclusion = new CompletableFuture<>();
+    private final List<String> notices = new CopyOnWriteArrayList<>();
     private final List<RunCall> answered = new CopyOnWriteArrayList<>();
     private final ElectionNetwork standby = start(invitation.token(), Optional.of(invitation.identity()), "north/1");
 
@@ -64,7 +65,7 @@ class TokenRightsTest {
 
     private ElectionNetwork start(Token token, Optional<TlsIdentity> key, String id) throws ClusterException {
         Integer port = key.isPresent() ? 0 : null;
-        ElectionNetwork network = new ElectionNetwork(token, key, port, id, new ExclusionReceiver(), notice -> {});
+        ElectionNetwork network = new ElectionNetwork(token, key, port, id, new ExclusionReceiver(), notices::add);
         networks.add(network);
         network.start();
         return network;
@@ -112,6 +113,17 @@ class TokenRightsTest {
             assertRefused(dialer.ask(address, election(lima.pass(), other)), Connection.Refused.class);
         }
         assertThat(dialer.ask(address, election(lima.pass(), "lima/1"))).succeedsWithin(PATIENCE);
+    }
+
+    @Test
+    void twoMachinesWithOneNamesTokenGetAWarning() throws ClusterException {
+        start(lima, Optional.empty(), "lima/1");
+        start(invitation.token(), Optional.empty(), "oslo/1");
+        start(invitation.token(), Optional.empty(), "oslo/2");
+        start(lima, Optional.empty(), "lima/2");
+
+        await().atMost(PATIENCE).until(() -> !notices.isEmpty());
+        assertThat(notices).singleElement().asString().startsWith("warning: two machines use the token of lima, at ");
     }
 
     @Test
