@@ -226,7 +226,7 @@ def test_a_package_in_src_is_not_missing(tmp_path):
     project = Project(
         tmp_path, {"train.py": "import shop, checkout", "src/shop/__init__.py": "", "src/checkout/setup.py": ""}
     )
-    assert project.start(launcher=MISSING) == ["laconic-answer", '["checkout"]']
+    assert project.start(launcher=MISSING) == ["laconic-answer", '["checkout",', f'"{project.folder}/train.py"]']
 
 
 def test_a_program_that_the_script_starts_keeps_its_own_start_up(tmp_path):
@@ -236,6 +236,28 @@ def test_a_program_that_the_script_starts_keeps_its_own_start_up(tmp_path):
     )
     write(project.installed, {"sitecustomize.py": "NAME = 'installed'"})
     assert project.start() == ["installed", "False", "False"]
+
+
+LOOKS = """
+import os, pathlib, shutil
+print(os.path.isfile("conf/a.yaml"), pathlib.Path("conf/a.yaml").exists(), os.path.exists("conf/other.yaml"))
+if os.path.exists("conf/b.yaml"):
+    os.remove("conf/b.yaml")
+shutil.rmtree("cache", ignore_errors=True)
+print(os.path.exists("conf/b.yaml") or os.path.exists("cache/a.json"))
+"""
+
+
+def test_a_deleted_settings_file_is_still_there_unless_the_script_has_deleted_it(tmp_path):
+    project = Project(tmp_path, {"train.py": LOOKS, "conf/a.yaml": "", "conf/b.yaml": "", "cache/a.json": ""})
+    (project.folder / "conf/a.yaml").unlink()
+    assert project.start() == project.start() == ["True", "True", "False", "False"]
+
+
+def test_a_served_script_says_which_file_has_not_travelled(tmp_path):
+    project = Project(tmp_path, {"train.py": "open('rows.csv')"})
+    project.start(launcher=SERVED, LACONIC_RECEIVED_CODE=str(project.folder))
+    assert "rows.csv has not travelled" in project.errors
 
 
 def test_a_start_without_its_copies_is_refused(tmp_path):

@@ -65,6 +65,11 @@ class Copies:
             self._settings.add(file)
         return self.root + file
 
+    def lost(self) -> set[str]:
+        """The pinned files that are no longer on the disk, although no start of the script has deleted them."""
+        changed = {name for _, _, names in os.walk(os.path.dirname(self._changed)) for name in names}
+        return {each for each in self.files if not os.path.lexists(each) and short_name(each) not in changed}
+
     def is_new(self, path: str) -> bool:
         """Whether a file on the disk has come after the copies."""
         try:

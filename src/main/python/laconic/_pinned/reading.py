@@ -46,6 +46,31 @@ def redirect(copies: Copies, writes: Writes) -> None:
         setattr(module, name, pinned_open)
     _redirect_loaders(copies)
     _redirect_lines(copies)
+    if deleted := copies.lost():
+        _redirect_stat(copies, deleted)
+
+
+def _redirect_stat(copies: Copies, deleted: set[str]) -> None:
+    """Lets `os.path.exists` and its like see the files that the user has deleted before this process began.
+
+    Hydra looks for a file before it opens it. And a script would silently do without settings that are optional.
+    """
+    plain = os.stat
+
+    @functools.wraps(plain)
+    def stat(path: Any, *, dir_fd: int | None = None, follow_symlinks: bool = True) -> os.stat_result:
+        try:
+            return plain(path, dir_fd=dir_fd, follow_symlinks=follow_symlinks)
+        except FileNotFoundError:
+            name = os.fsdecode(path)
+            copy = dir_fd is None and copies.find(name) in deleted and copies.to_read(name)
+            if not copy:
+                raise
+            return plain(copy)
+
+    for supported in os.supports_dir_fd, os.supports_fd, os.supports_follow_symlinks:
+        supported.add(stat)
+    os.stat = stat
 
 
 def _redirect_loaders(copies: Copies) -> None:

@@ -47,6 +47,12 @@ class Writes:
                     self._on_change(source)
                     if event == "os.rename":
                         self._on_write(os.fsdecode(arguments[1]), source)
+        elif event == "shutil.rmtree":  # It removes its files by their names in open folders.
+            with suppress(Exception):
+                folder = os.path.join(os.path.realpath(os.fsdecode(arguments[0])), "")
+                for file in self._copies.files:
+                    if file.startswith(folder):
+                        self._copies.on_change(file)
 
     def watched[T](self, path: str, opened: T) -> T:
         """A file that was just opened for writing. Its note gets a stamp when it is closed."""
