@@ -286,9 +286,25 @@ def test_an_outdated_lock_is_refused_and_requirements_txt_adds_to_a_lock(project
     write_index(tmp_path / "index", tiny=3)
     write(project, {"requirements.txt": "tiny\nprivate"})
     assert packages(provide(project, environments)) == "numpy-1 private-9 tiny-2"
-    write(project, {"pyproject.toml": SHOP + 'dependencies = ["tiny", "torch"]'})
+    for dependencies in '"tiny", "torch"', '"tiny>=2.1,<9"':
+        write(project, {"pyproject.toml": SHOP + f"dependencies = [{dependencies}]"})
+        with pytest.raises(Refusal, match="uv.lock does not fit pyproject.toml"):
+            provide(project, tmp_path / "untouched")
+        assert not (tmp_path / "untouched").exists()
+    write(project, {"pyproject.toml": SHOP + 'dependencies = ["tiny!=2"]'})
     with pytest.raises(Refusal, match="uv.lock does not fit pyproject.toml"):
         provide(project, environments)
+
+
+def test_pips_index_counts_beside_the_systems_uv_toml_but_below_it(project, environments, uv, tmp_path, monkeypatch):
+    monkeypatch.setenv("XDG_CONFIG_DIRS", str(tmp_path / "etc"))
+    write(project, {"requirements.txt": "tiny"})
+    write(tmp_path, {"etc/uv/uv.toml": '[pip]\nresolution = "highest"'})
+    assert packages(provide(project, environments)) == "numpy-1 tiny-2"
+    mirror = write_index(tmp_path / "mirror", numpy=1, tiny=5)
+    for own in f'index-url = "{mirror}"', f'[[index]]\nurl = "{mirror}"\ndefault = true':
+        write(tmp_path, {"etc/uv/uv.toml": own})
+        assert packages(provide(project, environments)) == "numpy-1 tiny-5"
 
 
 def test_the_overrides_of_a_project_count_beside_those_for_laconic(project, environments, uv):

@@ -129,7 +129,7 @@ class Uv(Installer):
         left_out += [] if with_project else ["--no-install-project"]
         self.call(self._uv, "sync", "--frozen", "--reinstall", "--python", self.python, *extras, *left_out)
         if self.project.package.lists_dependencies and not self._has_dependencies(extras):
-            raise Refusal(f"{self.project.lock} does not fit pyproject.toml; update it with uv lock")
+            raise self.project.outdated_lock()
 
     def install(self, arguments: list[str]) -> None:
         """Without `--reinstall`, uv's cache would give an older local wheel of the same name."""

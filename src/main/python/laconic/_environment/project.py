@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import operator
 import re
 import tomllib
 from collections.abc import Sequence
@@ -9,13 +10,15 @@ from pathlib import Path
 from typing import Any
 
 from . import Refusal
-from .requirements import Requirements
+from .requirements import LACONIC, Requirements
 
 ONLY_UV_READS = {
     *("sources", "workspace", "index", "index-url", "extra-index-url", "no-index", "find-links", "pip"),
     *("default-groups", "override-dependencies", "constraint-dependencies", "exclude-dependencies", "exclude-newer"),
 }
 """The keys of `[tool.uv]` without which pip would install other packages."""
+
+COMPARISONS = {"==": operator.eq, ">=": operator.ge, "<=": operator.le, ">": operator.gt, "<": operator.lt}
 
 
 class Package:
@@ -107,11 +110,41 @@ class Project:
                 raise Refusal(f"only Poetry reads the indexes in {package.file}; export a requirements.txt")
         if self.reads_package:
             package.dependencies(self.extras)
+        if self.is_locked and package.lists_dependencies:
+            self._check_lock()
         if package.metadata and "optional-dependencies" not in package.metadata.get("dynamic", ()):
             known = sorted(map(normalized, package.table("project", "optional-dependencies")))
             for extra in extras:
                 if normalized(extra) not in known:
                     raise Refusal(f"{package.file} has no extra {extra}; it has {', '.join(known) or 'none'}")
+
+    def outdated_lock(self) -> Refusal:
+        return Refusal(f"{self.lock} does not fit pyproject.toml; update it with uv lock")
+
+    def _check_lock(self) -> None:
+        """Finds a new dependency or a new bound before any download. uv judges all else after the installation."""
+        if self.package.uv.keys() & {"override-dependencies", "exclude-dependencies"}:
+            return
+        locked: dict[str, list[str]] = {}
+        for each in read_toml(self.lock).get("package", []):
+            locked.setdefault(normalized(each.get("name", "")), []).append(each.get("version", ""))
+        for entry in self.package.dependencies(self.extras):
+            versions = locked.get(normalized(re.split(r"[^\w.-]", entry.strip())[0]), [])
+            if ";" not in entry and not LACONIC.search(entry) and not any(_may_fit(each, entry) for each in versions):
+                raise self.outdated_lock()
+
+
+def _may_fit(version: str, requirement: str) -> bool:
+    """False only if the numbers of a release are sure to break a bound."""
+    release = re.fullmatch(r"(\d+(?:\.\d+)*)(\+.*)?", version)
+    if not release or "@" in requirement:
+        return True
+    bounds = re.findall(r"(?<![=!~<>])(==|>=|<=|>|<)\s*(\d+(?:\.\d+)*)\s*(?:,|$)", requirement)
+    return all(COMPARISONS[sign](_numbers(release[1]), _numbers(bound)) for sign, bound in bounds)
+
+
+def _numbers(release: str) -> list[int]:
+    return [int(each) for each in re.sub(r"(\.0+)+$", "", release).split(".")]
 
 
 def read_toml(file: Path) -> dict[str, Any]:

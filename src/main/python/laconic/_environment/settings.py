@@ -48,9 +48,13 @@ class Settings:
         if not project.needs_uv and ("extra-index-url" in table or requirements.has("--extra-index-url")):
             table["index-strategy"] = "unsafe-best-match"  # pip takes the highest version of all indexes.
         variables = {}
-        if not self._system_files:
+        if not self._system_files or any(table.values()):
+            # uv reads only the first of the system's files. So that file's text follows, and its keys prevail.
+            system = self._system_files[:1]
+            table = {key: value for key, value in table.items() if not any(key in read_toml(each) for each in system)}
             (scratch / "uv").mkdir(mode=0o700)  # An index's URL may have a password.
             text = "".join(f"{key} = {json.dumps(value, ensure_ascii=False)}\n" for key, value in table.items())
+            text += "".join(each.read_text(encoding="utf-8-sig") for each in system)
             (scratch / "uv/uv.toml").write_text(text, encoding="utf-8")
             variables["XDG_CONFIG_DIRS"] = str(scratch)
         names = {"cert": "SSL_CERT_FILE", "constraint": "UV_CONSTRAINT", "proxy": "ALL_PROXY"}
