@@ -30,17 +30,17 @@ from gpu_jobs.part import Part
 PARTS = "checks", "speed", "worth"
 PACKAGES = "numpy", "torch", "safetensors", "tokenizers"
 LOGS = "output-*", "*.txt", "*.json", "*.csv", "*.conf", "*.log"
+NAME = os.environ.get("GPU_COMMAND", ".ci/gpu")
+"""As the user has typed it. A pack has another command."""
 
 
 def refuse(sentence: str) -> NoReturn:
-    print(f".ci/gpu: {sentence}", file=sys.stderr)
+    print(f"{NAME}: {sentence}", file=sys.stderr)
     sys.exit(2)
 
 
 def parse() -> argparse.Namespace:
-    parser = argparse.ArgumentParser(
-        ".ci/gpu", description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter
-    )
+    parser = argparse.ArgumentParser(NAME, description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("parts", nargs="*", metavar="PART")
     parser.add_argument("--tiny", action="store_true", help="rehearses on the CPU, with tiny models")
     parser.add_argument("--only", metavar="ROWS", help="of checks or speed, such as autocast,ring")

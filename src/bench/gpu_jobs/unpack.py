@@ -63,7 +63,8 @@ def main() -> None:
         print(f"the command laconic is {tree / 'laconic'}")
         return
     gpu = str(tree / ".ci/gpu")
-    os.execve(gpu, [gpu, "--out", str(here), *sys.argv[1:]], {**os.environ, "LACONIC_PYTHON": sys.executable})
+    variables = {**os.environ, "LACONIC_PYTHON": sys.executable, "GPU_COMMAND": "laconic-gpu.py"}
+    os.execve(gpu, [gpu, "--out", str(here), *sys.argv[1:]], variables)
 
 
 if __name__ == "__main__":

@@ -79,7 +79,7 @@ def test_the_wheel_has_a_platform_and_the_runtimes_licence(wheel):
         assert b"SOURCE_REPO=" in content.read("laconic/java-runtime/legal/SOURCE")
         assert "laconic/java-runtime/lib/security/cacerts" not in content.namelist()
         (metadata,) = (content.read(name) for name in content.namelist() if name.endswith(".dist-info/METADATA"))
-        assert b"License-Expression: Apache-2.0 AND GPL-2.0-only WITH Classpath-exception-2.0\n" in metadata
+        assert re.search(rb"License-Expression: Apache-2.0 .* MIT .* GPL-2.0-only WITH Classpath-exception", metadata)
 
 
 def test_a_script_trains_without_java_after_pip(wheel, tmp_path):
