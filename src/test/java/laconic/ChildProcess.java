@@ -5,8 +5,10 @@ import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import laconic.process.Timeouts;
@@ -31,6 +33,20 @@ public record ChildProcess(int code, String stdout) {
         } finally {
             Files.delete(output);
         }
+    }
+
+    /** Whether a process ends before its work has paused for so long. On a busy machine its whole time has no bound. */
+    public static boolean endsWithoutPause(Process process, Duration pause, LongSupplier work)
+            throws InterruptedException {
+        long before = work.getAsLong();
+        while (!process.waitFor(pause)) {
+            long now = work.getAsLong();
+            if (now == before) {
+                return false;
+            }
+            before = now;
+        }
+        return true;
     }
 
     /** Where this JVM's own launcher is. */

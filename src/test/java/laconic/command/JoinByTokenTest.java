@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import laconic.ChildProcess;
@@ -134,8 +134,9 @@ class JoinByTokenTest {
     }
 
     private void assertAllFinish(int rounds, String token) throws Exception {
+        LongSupplier rows = run().resolve("rounds.csv").toFile()::length;
         for (int node = 0; node < 3; node++) {
-            assertThat(members.get(node).waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
+            assertThat(ChildProcess.endsWithoutPause(members.get(node), TIMEOUT, rows))
                     .as(log(node))
                     .isTrue();
             assertThat(members.get(node).exitValue()).as(log(0) + log(node)).isZero();

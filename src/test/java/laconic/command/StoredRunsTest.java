@@ -8,16 +8,18 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import laconic.ChildProcess;
 import laconic.Ports;
 import laconic.actor.member.ClusterMember;
 import laconic.actor.member.MemberConfig;
 import laconic.job.setup.ClusterProgram;
+import laconic.report.directory.RunDirectory;
 import laconic.script.process.PythonScripts;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -121,12 +123,13 @@ class StoredRunsTest {
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
         join.environment().put("LACONIC_STATE", home.resolve("state").toString());
+        LongSupplier rows = run.resolve(RunDirectory.PROGRESS).toFile()::length;
         List<Process> members = new ArrayList<>();
         try {
             members.add(join.start());
             members.add(join.start());
             for (Process member : members) {
-                boolean ended = member.waitFor(3, TimeUnit.MINUTES);
+                boolean ended = ChildProcess.endsWithoutPause(member, Duration.ofMinutes(3), rows);
                 assertThat(ended).as(Files.readString(log)).isTrue();
                 assertThat(member.exitValue()).as(Files.readString(log)).isZero();
             }
