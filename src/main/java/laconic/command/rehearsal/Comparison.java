@@ -1,5 +1,6 @@
 package laconic.command.rehearsal;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import laconic.report.Units;
@@ -11,6 +12,7 @@ import laconic.report.Units;
  * @param allReduceInTime all-reduce, for that time
  * @param allReduceToEnd all-reduce, for the batches of Laconic's run
  * @param stepSeconds to which the steps were padded
+ * @param measuredSeconds what a machine has taken for a step in Laconic's run, with its waits
  */
 record Comparison(
         Outcome laconic,
@@ -18,11 +20,25 @@ record Comparison(
         Outcome allReduceInTime,
         Outcome allReduceToEnd,
         RingAllReduce allReduce,
-        double stepSeconds) {
+        double stepSeconds,
+        double measuredSeconds) {
 
     private static final String ROW = "%-34s%9s%14s%11s";
 
+    /** Steps that take so much longer than their padding spoil the comparison. */
+    private static final double SLOWED = 1.5;
+
     List<String> table() {
+        List<String> lines = new ArrayList<>(figures());
+        if (measuredSeconds > SLOWED * stepSeconds) {
+            lines.add("Laconic's steps took " + LinkReport.seconds(measuredSeconds) + ", not "
+                    + LinkReport.seconds(stepSeconds) + ". The usual cause is other load on this computer.");
+            lines.add("  The rows with * assume no such load, so this table is unfair to Laconic.");
+        }
+        return lines;
+    }
+
+    private List<String> figures() {
         String step = LinkReport.seconds(stepSeconds);
         return List.of(
                 "",

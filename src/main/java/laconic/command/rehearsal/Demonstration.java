@@ -4,8 +4,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import laconic.experiment.LinkRate;
 import laconic.job.setup.JoinTraining;
 import laconic.job.training.ExperimentOptions;
@@ -135,7 +135,8 @@ final class Demonstration {
                 inTime.outcome(printed),
                 toEnd.outcome(printed),
                 allReduce,
-                STEP_SECONDS);
+                STEP_SECONDS,
+                run.stepSeconds() / run.trainShare());
     }
 
     private static Outcome measured(Run run, double bytes) {
@@ -155,7 +156,7 @@ final class Demonstration {
         Path output = project.resolve("baselines.txt");
         // Nothing listens on the socket. Its name makes the process end if this JVM is killed.
         Process process = rehearsal.start(() -> ScriptStart.start(script, project.resolve("socket"), output));
-        if (!process.waitFor(BASELINES_MINUTES_MAX, TimeUnit.MINUTES)) {
+        if (!rehearsal.endsWithin(process, Duration.ofMinutes(BASELINES_MINUTES_MAX))) {
             throw new IOException("the baselines have not ended within " + BASELINES_MINUTES_MAX + " minutes");
         }
         if (process.exitValue() != 0) {

@@ -12,7 +12,6 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import laconic.job.setup.JoinTraining;
 import laconic.job.training.RunFolder;
@@ -173,8 +172,13 @@ final class Rehearsal implements AutoCloseable {
         }
     }
 
-    private static boolean endsWithin(Process process, Duration time) throws InterruptedException {
-        return process.waitFor(time.toNanos(), TimeUnit.NANOSECONDS);
+    /** The screen shows signs of life meanwhile. */
+    boolean endsWithin(Process process, Duration time) throws InterruptedException {
+        long end = System.nanoTime() + time.toNanos();
+        while (System.nanoTime() - end < 0 && !process.waitFor(LOOK_INTERVAL)) {
+            screen.breakSilence(System.nanoTime());
+        }
+        return !process.isAlive();
     }
 
     /** The exit codes of the other machines that have failed since the last call. */
@@ -235,7 +239,7 @@ final class Rehearsal implements AutoCloseable {
             if (folder != null) {
                 keepLogs();
                 TemporaryFolder.remove(folder.checkpoint()); // Otherwise a later join would try to continue this run.
-                if (!Files.exists(folder.file("experiment.conf"))) {
+                if (!Files.exists(folder.file(RunDirectory.EXPERIMENT))) {
                     folder.abandon();
                 }
             }

@@ -3,7 +3,9 @@ package laconic.command.rehearsal;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -14,7 +16,7 @@ import java.util.regex.Pattern;
 /** The terminal of a rehearsal: the first machine's lines without those that mean nothing here, and the other machines' errors. */
 final class Screen {
 
-    private static final Pattern TOKEN = Pattern.compile("  LACONIC_TOKEN=(\\S+).*");
+    private static final Pattern TOKEN = Pattern.compile(".*?\\b(lac\\d+_[\\w-]+).*");
     private static final Pattern PAGE = Pattern.compile("this machine.* page is at (\\S+)");
 
     /** The first machine tells of the run's end itself. */
@@ -40,12 +42,15 @@ final class Screen {
     /** A script's child may hold a pipe open after its machine has ended. */
     private static final long LAST_LINES_MILLIS = 2000;
 
+    private static final Duration SILENCE = Duration.ofSeconds(45);
+
     private final PrintWriter out;
     private final PrintWriter err;
     private final boolean showsFaults;
     private final List<Thread> readers = new ArrayList<>();
     private volatile String token;
     private boolean hasEnded;
+    private long printedNanos = System.nanoTime();
 
     /** @param showsFaults false if the user has asked for no fault but the links' limit */
     Screen(PrintWriter out, PrintWriter err, boolean showsFaults) {
@@ -122,6 +127,15 @@ final class Screen {
         print(err, "warning: " + sentence);
     }
 
+    /** Prints a sign of life if nothing has been printed for a while. */
+    synchronized void breakSilence(long now) {
+        if (now - printedNanos > SILENCE.toNanos()) {
+            long load = Math.round(ManagementFactory.getOperatingSystemMXBean().getSystemLoadAverage());
+            int cores = Runtime.getRuntime().availableProcessors();
+            print(err, "still working; this computer has a load of " + load + " on " + cores + " cores");
+        }
+    }
+
     /** Prints a last line. */
     synchronized void end(String line) {
         print(err, line);
@@ -132,6 +146,7 @@ final class Screen {
         if (!hasEnded) {
             stream.println(line);
             stream.flush();
+            printedNanos = System.nanoTime();
         }
     }
 }

@@ -17,11 +17,13 @@ public final class RunDirectory {
 
     public static final String PROGRESS = "progress.csv";
 
+    public static final String EXPERIMENT = "experiment.conf";
+
     private RunDirectory() {}
 
     /** Whether a run has begun there, and is under way or was killed. */
     public static boolean isUnfinished(Path directory) {
-        return Files.exists(directory.resolve("experiment.conf")) && !Files.exists(directory.resolve("summary.json"));
+        return Files.exists(directory.resolve(EXPERIMENT)) && !Files.exists(directory.resolve("summary.json"));
     }
 
     /** The progress of the run's training loops; without lines for any other run. */
@@ -43,7 +45,7 @@ public final class RunDirectory {
         List<Row> rounds = RoundsCsv.read(existing(directory, "rounds.csv", "the rows of the run"));
         Map<String, Object> summary =
                 SummaryJson.read(existing(directory, "summary.json", "written when a run ends: has this one?"));
-        Path experiment = directory.resolve("experiment.conf");
+        Path experiment = directory.resolve(EXPERIMENT);
         Path incidents = directory.resolve("incidents.csv");
         Path topology = directory.resolve("topology.json");
         return new Run(

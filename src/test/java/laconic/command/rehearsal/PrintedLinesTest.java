@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.time.Duration;
 import java.util.OptionalDouble;
 import laconic.experiment.LinkRate;
 import org.junit.jupiter.api.Test;
@@ -13,13 +14,18 @@ class PrintedLinesTest {
 
     private static final LinkRate LINK = new LinkRate(2e6);
 
-    private static final Comparison COMPARISON = new Comparison(
-            outcome(70, 0.5, 20e6),
-            outcome(70, 1.25, 0),
-            outcome(74.7, 4.5, 56e6),
-            outcome(3200, 0.45, 2.4e9),
-            new RingAllReduce(3, 250_000, LINK),
-            0.1);
+    private static final Comparison COMPARISON = comparison(0.11);
+
+    private static Comparison comparison(double measuredStep) {
+        return new Comparison(
+                outcome(70, 0.5, 20e6),
+                outcome(70, 1.25, 0),
+                outcome(74.7, 4.5, 56e6),
+                outcome(3200, 0.45, 2.4e9),
+                new RingAllReduce(3, 250_000, LINK),
+                0.1,
+                measuredStep);
+    }
 
     private static Outcome outcome(double seconds, double loss, double bytes) {
         return new Outcome(new double[] {0, seconds}, new double[] {4.6, loss}, bytes);
@@ -76,5 +82,22 @@ class PrintedLinesTest {
 
         assertThat(screen.token()).contains("lac1_secret");
         assertThat(printed.toString().lines()).containsExactly("step 1", "machine B: laconic: no memory");
+    }
+
+    @Test
+    void onlyTheTableOfSlowedStepsNamesTheLoad() {
+        assertThat(COMPARISON.table()).noneMatch(line -> line.contains("load"));
+        assertThat(comparison(0.4).table()).anyMatch(line -> line.matches(".*took 0.4 s, not 0.1 s.*load.*"));
+    }
+
+    @Test
+    void aLongSilenceGetsASignOfLife() {
+        StringWriter printed = new StringWriter();
+        Screen screen = new Screen(new PrintWriter(printed), new PrintWriter(printed), false);
+
+        screen.breakSilence(System.nanoTime() - Duration.ofMinutes(1).toNanos());
+        assertThat(printed.toString()).isEmpty();
+        screen.breakSilence(System.nanoTime() + Duration.ofMinutes(1).toNanos());
+        assertThat(printed.toString()).startsWith("still working; this computer has a load of ");
     }
 }
