@@ -52,12 +52,17 @@ DEFAULT = "forkserver" if sys.version_info >= (3, 14) else "fork"
 
 @pytest.mark.parametrize(
     "lines, method",
-    [("", "fork"), ("if __name__ == '__main__': pass", DEFAULT), ("set_start_method('spawn')", "spawn")],
+    [
+        ("# if __name__ == '__main__':", "fork"),
+        ("if __name__ == '__main__': pass", DEFAULT),
+        ("set_start_method('spawn')", "spawn"),
+    ],
 )
-def test_only_a_script_without_a_guard_forks_by_default(lines, method, tmp_path):
+@pytest.mark.parametrize("launcher", ["launch import main", "_script.modules import run as main"])
+def test_only_a_script_without_a_guard_forks_by_default(lines, method, launcher, tmp_path):
     write(tmp_path, {"train.py": f"from multiprocessing import *\n{lines}\nprint(get_start_method())"})
     worker = dict.fromkeys(["LACONIC_SEED", "LACONIC_RANK", "LACONIC_LOCAL_RANK", "LACONIC_WORKERS"], "1")
-    command = [sys.executable, "-c", "from laconic.launch import main; main()", tmp_path / "train.py"]
+    command = [sys.executable, "-c", f"from laconic.{launcher}; main()", tmp_path / "train.py"]
     variables = {**os.environ, "PYTHONPATH": PACKAGE, **worker}
     assert subprocess.check_output(command, env=variables, text=True, timeout=TIMEOUT) == f"{method}\n"
 
@@ -86,6 +91,8 @@ def test_the_doctor_points_to_the_option_for_a_relative_import(tmp_path):
         ("import helper\nimport absent", "import os\nos.system('install')", []),
         ("import subprocess\ndone = subprocess.run('install')\nimport absent", "", []),
         ("import absent\nno Python", "", []),
+        ("import warnings\nwarnings.simplefilter('ignore')\nprint(1)\nimport absent", "", ["absent"]),
+        ("import helper\nhelper.prepare()\nimport absent", "", []),
         ("lazy import absent, helper\nlazy from lost import x", "import absent", []),
         ("import lost\n__lazy_modules__ = ['absent']\nimport absent", "", ["lost"]),
     ],
@@ -93,4 +100,4 @@ def test_the_doctor_points_to_the_option_for_a_relative_import(tmp_path):
 def test_only_a_package_that_is_sure_to_fail_is_missing(script, helper, missing, tmp_path, monkeypatch):
     write(tmp_path, {"train.py": script, "helper.py": helper})
     monkeypatch.syspath_prepend(tmp_path)
-    assert imports.missing(str(tmp_path / "train.py")) == missing
+    assert list(imports.missing(str(tmp_path / "train.py"))) == missing

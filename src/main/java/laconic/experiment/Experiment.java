@@ -95,10 +95,7 @@ public final class Experiment {
                 .orElse(written);
         Settings settings = Settings.read(completed, place, ExperimentKeys.ALL, "an experiment");
         if (!settings.given(ExperimentKeys.NAME)) {
-            String allowed = name.replaceAll("[^A-Za-z0-9._-]", "-")
-                    .replaceFirst("^[._-]+", "")
-                    .replaceFirst("^(.{100}).*", "$1");
-            settings = settings.with(ExperimentKeys.NAME, allowed.isEmpty() ? "experiment" : allowed, null);
+            settings = settings.with(ExperimentKeys.NAME, nameAfter(name), null);
         }
         settings = settings.with(ExperimentKeys.STOP, StopConfig.complete(settings.get(ExperimentKeys.STOP)), null);
         if (settings.get(ExperimentKeys.PROBLEM).name().equals(ProcessProblem.NAME)) {
@@ -474,5 +471,13 @@ public final class Experiment {
     /** A short hash that identifies an experiment's text; the same on every machine. */
     public static String hash(String text) {
         return HexFormat.of().formatHex(Sha256.of(text.getBytes(StandardCharsets.UTF_8)), 0, 8);
+    }
+
+    /** The experiment's name for a file that may be called anything. */
+    public static String nameAfter(String file) {
+        String allowed = file.replaceAll("[^A-Za-z0-9._-]", "-")
+                .replaceFirst("^[._-]+", "")
+                .replaceFirst("^(.{100}).*", "$1");
+        return allowed.isEmpty() ? "experiment" : allowed;
     }
 }

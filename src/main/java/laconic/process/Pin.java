@@ -3,8 +3,10 @@ package laconic.process;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * A folder with copies of the files with which a command has begun. The copy of {@code /home/ada/train.py} is
@@ -39,6 +41,12 @@ public record Pin(Path folder) {
 
     public Optional<Path> copyOf(Path file) {
         return Optional.of(placeOf(file)).filter(Files::isRegularFile);
+    }
+
+    List<Path> copies() throws IOException {
+        try (Stream<Path> all = Files.walk(folder.resolve("copies"))) {
+            return all.filter(Files::isRegularFile).toList();
+        }
     }
 
     /** The absolute path without links. Its end need not exist. */

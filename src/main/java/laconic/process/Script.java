@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
@@ -54,6 +55,8 @@ public record Script(
     private static final Pattern SERVES = Pattern.compile("\\bserve\\(");
 
     private static final Pattern OWN_DATA = Pattern.compile("(?m)^[^#\\n]*\\bdata\\s*=\\s*[\"']own[\"']");
+    private static final Pattern OWN_DATA_SETTING =
+            Pattern.compile("(?m)^[^#\\n]*?\\bdata\\w*[\"']?\\s*[:=]\\s*[\"']?own(?![\\w./-])");
 
     public Script {
         python = List.copyOf(python);
@@ -156,13 +159,28 @@ public record Script(
         }
     }
 
-    /** Guesses from the source and the arguments, because a script may fail on its rows before it says that it has {@code data="own"}. */
+    /** Guesses from the source, the arguments and the pinned settings, because a script may fail on its rows before it says that it has {@code data="own"}. */
     public boolean seemsToHaveOwnData() {
         try {
             String text = Files.readString(pinned(file), StandardCharsets.ISO_8859_1);
-            return OWN_DATA.matcher(text).find() || String.join(" ", arguments).matches(".*\\bdata[= ]own\\b.*");
+            return OWN_DATA.matcher(text).find()
+                    || String.join(" ", arguments).matches(".*\\bdata[= ]own\\b.*")
+                    || doSettingsSayOwnData();
         } catch (IOException e) {
             return false; // Starting it will report the error.
         }
+    }
+
+    private boolean doSettingsSayOwnData() throws IOException {
+        Optional<Pin> pin = Pin.in(environment);
+        for (Path copy : pin.isPresent() ? pin.get().copies() : List.<Path>of()) {
+            if (!copy.toString().endsWith(".py")
+                    && OWN_DATA_SETTING
+                            .matcher(Files.readString(copy, StandardCharsets.ISO_8859_1))
+                            .find()) {
+                return true;
+            }
+        }
+        return false;
     }
 }

@@ -8,6 +8,7 @@ from __future__ import annotations
 import ast
 import json
 import os
+import re
 import sys
 from collections.abc import Iterator
 from importlib import util
@@ -20,6 +21,12 @@ PREFIX = "laconic-answer "
 CHANGES_PATH = {"sys.path", "sys.modules", "sys.meta_path", "site.addsitedir", "autoroot", "rootutils", "pyrootutils"}
 """With one of these names a script may find further modules."""
 
+HARMLESS_CALL = re.compile(
+    r"print|load_dotenv|os\.(environ\.\w+|makedirs)"
+    r"|(warnings|logging|logger|random|torch|np|numpy|matplotlib|mpl|plt|dotenv|faulthandler|multiprocessing|mp)\..+"
+)
+"""Scripts often have these between their imports."""
+
 
 def print_file() -> None:
     """The argument is a module's name."""
@@ -28,11 +35,16 @@ def print_file() -> None:
     _answer([file] if file else [])
 
 
+def print_origins() -> None:
+    """The argument has the names of modules, with spaces between them."""
+    _answer([getattr(modules.find(each), "origin", None) or "" for each in sys.argv[1].split()])
+
+
 def print_missing() -> None:
-    """The argument is a script."""
+    """The argument is a script. In the answer each package is followed by the file that imports it."""
     pin.begin()
     modules.set_path(sys.argv[1])
-    _answer(missing(sys.argv[1]))
+    _answer([word for pair in missing(sys.argv[1]).items() for word in pair])
 
 
 def _answer(words: list[str]) -> None:
@@ -50,19 +62,20 @@ def statements(node: ast.AST) -> dict[str, str]:
     return {node.module or "": ast.unparse(node)} if isinstance(node, ast.ImportFrom) and not node.level else {}
 
 
-def missing(script: str) -> list[str]:
-    """The packages that Laconic or the script is sure to import, and that this Python lacks."""
+def missing(script: str) -> dict[str, str]:
+    """The packages that Laconic or the script is sure to import, and that this Python lacks, with a file that does."""
     if changes_path(script):
-        return []
-    packages = {"numpy"}
-    for node in _in_order([*source.packages_around(script), script], script, set()):
+        return {}
+    packages = {"numpy": script}
+    for file, node in _in_order([*source.packages_around(script), script], script, set()):
         if _may_install(node):
             break
-        packages.update(module.partition(".")[0] for module in statements(node))
-    return sorted(each for each in packages if each not in sys.modules and util.find_spec(each) is None)
+        for module in statements(node):
+            packages.setdefault(module.partition(".")[0], file)
+    return {each: packages[each] for each in sorted(packages) if each not in sys.modules and not util.find_spec(each)}
 
 
-def _in_order(files: list[str], script: str, seen: set[str]) -> Iterator[ast.stmt]:
+def _in_order(files: list[str], script: str, seen: set[str]) -> Iterator[tuple[str, ast.stmt]]:
     """The top-level statements of these files, and of the script's files that those import, as Python runs them."""
     for file in files:
         if file not in seen:
@@ -72,17 +85,17 @@ def _in_order(files: list[str], script: str, seen: set[str]) -> Iterator[ast.stm
                     continue
                 if isinstance(node, (ast.Assign, ast.AnnAssign)) and "__lazy_modules__" in ast.unparse(node):
                     return
-                yield node
+                yield file, node
                 yield from _in_order(list(source.imported(node, file, script)), script, seen)
 
 
 def _may_install(node: ast.stmt) -> bool:
-    """Whether a statement makes a call for its effect, or starts a program. Later imports may then find more."""
+    """Whether a statement makes an unknown call for its effect, or starts a program. Later imports may find more."""
     if isinstance(node, source.SCOPES):
         return False
     if isinstance(node, ast.If) and ast.unparse(node.test) == "__name__ == '__main__'":
         return False
-    return any(
-        isinstance(each, ast.Expr) and isinstance(each.value, ast.Call) or getattr(each, "id", "") == "subprocess"
-        for each in ast.walk(node)
+    calls = (each.value for each in ast.walk(node) if isinstance(each, ast.Expr) and isinstance(each.value, ast.Call))
+    return any(not HARMLESS_CALL.fullmatch(ast.unparse(each.func)) for each in calls) or any(
+        getattr(each, "id", "") == "subprocess" for each in ast.walk(node)
     )

@@ -11,6 +11,7 @@ from importlib.machinery import ModuleSpec, PathFinder
 from types import CodeType, ModuleType
 from typing import Any
 
+from laconic._channel import missing_files
 from laconic._pinned import pin
 from laconic._script import source
 
@@ -74,9 +75,16 @@ def new_main(script: str, module: str | None) -> tuple[CodeType, dict[str, objec
         vars(main).update(__spec__=spec, __package__=spec.parent, __loader__=spec.loader, __cached__=spec.cached)
     with tokenize.open(script) as file:
         text = file.read()
-    if "__main__" not in text and sys.platform == "linux":
+    code = compile(text, script, "exec", dont_inherit=True)
+    if sys.platform == "linux" and not _has_guard(code):
         _fork_by_default()
-    return compile(text, script, "exec", dont_inherit=True), vars(main)
+    return code, vars(main)
+
+
+def _has_guard(code: CodeType) -> bool:
+    """Whether the script's own statements use `__name__` and the text `__main__`. A comment or a docstring does not."""
+    values = [value for each in code.co_consts for value in (each if isinstance(each, tuple | frozenset) else [each])]
+    return "__name__" in code.co_names and any(each == "__main__" for each in values if isinstance(each, str))
 
 
 def _fork_by_default() -> None:
@@ -103,4 +111,8 @@ def run() -> None:
         exec(*new_main(sys.argv[0], set_path(sys.argv[0])))  # noqa: S102
     except Exception as error:  # noqa: BLE001
         print_error(error)
+        if missing_files.remark(error):
+            from laconic._channel import channel  # It needs NumPy, which the JVM's questions must not.
+
+            channel.print_missing_file(error)
         raise SystemExit(1) from None

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -153,7 +154,8 @@ class ModuleTest {
 
         assertThat(PythonChecks.fileOfModule(scripts, "shop")).contains(file);
         assertThat(PythonChecks.missingImports(script).orElseThrow())
-                .startsWith("__main__.py needs absent_one, absent_two, numpy, which sh ");
+                .startsWith("__main__.py needs absent_one, absent_two, numpy, which sh ")
+                .contains("lacks (__init__.py imports absent_one); ");
     }
 
     @Test
@@ -167,9 +169,16 @@ class ModuleTest {
         python.add(old.toString());
         Scripts scripts = new Scripts(python, directory, false, null);
 
-        assertThat(PythonChecks.oldVersion(scripts).orElseThrow())
+        assertThat(PythonChecks.refusal(scripts).orElseThrow())
                 .matches("Laconic needs Python 3.12 or newer, and .+ is Python 3.11.7; LACONIC_PYTHON .+");
-        assertThat(PythonChecks.oldVersion(new Scripts(PythonScripts.PYTHON, directory, false, null)))
+        assertThat(PythonChecks.refusal(new Scripts(PythonScripts.PYTHON, directory, false, null)))
                 .isEmpty();
+        assertThat(PythonChecks.refusal(new Scripts(List.of("no-python"), directory, false, null))
+                        .orElseThrow())
+                .startsWith("no-python cannot be started");
+        assertThat(PythonChecks.run(scripts, null, Duration.ofMinutes(1))
+                        .getLast()
+                        .text())
+                .containsOnlyOnce("LACONIC_PYTHON");
     }
 }

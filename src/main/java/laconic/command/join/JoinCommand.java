@@ -284,6 +284,11 @@ public final class JoinCommand extends Subcommand {
             ownCode.keep(typed);
         }
         JoinSetup setup = typed.with(new ScriptSetting(python, ownCode.variables()));
+        if (trains() && python.isEmpty() && setup.experiment().hasScript()) {
+            PythonChecks.refusal(setup.experiment().scripts()).ifPresent(sentence -> {
+                throw new BadInputException(sentence);
+            });
+        }
         Optional<String> lack = setup.script()
                 .filter(any -> ownCode.shared().isPresent() && trains())
                 .flatMap(PythonChecks::missingImports);

@@ -159,10 +159,9 @@ public final class TryCommand extends Subcommand {
     /** Makes the last checks and the run directory, and says what begins. */
     private RunFolder begin(JoinTraining training, String title, LinkRate link) throws IOException {
         Experiment experiment = training.read();
-        Optional<String> old = PythonChecks.oldVersion(experiment.scripts());
-        if (old.isPresent()) {
-            throw new BadInputException(old.get());
-        }
+        PythonChecks.refusal(experiment.scripts()).ifPresent(sentence -> {
+            throw new BadInputException(sentence);
+        });
         Script checked = experiment.scriptIn(experiment.scripts());
         Optional<String> lack;
         try (PinnedCode code = PinnedCode.of(checked, WrittenFiles.NONE)) {

@@ -77,7 +77,8 @@ public final class TrainingCheck implements Program.Survey {
     /** For a machine with a token: refuses a difference, unless the option allows it. */
     void require(TrainingDescription first) {
         onToken();
-        Optional<String> difference = difference(first);
+        Optional<String> difference =
+                difference(first).or(() -> InstalledCopies.difference(own.sources(), first.sources(), allowed));
         if (difference.isPresent() && !allowsDifferent) {
             throw refusal(difference.get());
         }

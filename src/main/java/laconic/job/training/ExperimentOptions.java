@@ -293,7 +293,8 @@ public final class ExperimentOptions {
                 unasked || overrides.stream().anyMatch(each -> each.matches(AUTOMATIC) || each.matches(PRESET));
         String name = script.getFileName().toString();
         String title = module().filter(any -> name.equals(Modules.MAIN)).orElse(name.replaceFirst("\\.py$", ""));
-        String text = OF_SCRIPT.formatted(ConfigUtil.quoteString(title), ConfigUtil.quoteString(name));
+        String text =
+                OF_SCRIPT.formatted(ConfigUtil.quoteString(Experiment.nameAfter(title)), ConfigUtil.quoteString(name));
         return Experiment.parse(
                 text + (hasMethod ? "" : AVERAGING), "the experiment for " + name, script.getParent(), overrides);
     }

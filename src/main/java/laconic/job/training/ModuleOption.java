@@ -47,7 +47,7 @@ public final class ModuleOption implements IParameterPreprocessor {
         Path file = Modules.fileIn(here, module)
                 .or(() -> Modules.fileIn(here.resolve("src"), module))
                 .or(() -> PythonChecks.fileOfModule(Scripts.beside(here), module))
-                .orElseThrow(() -> PythonChecks.oldVersion(Scripts.beside(here))
+                .orElseThrow(() -> PythonChecks.refusal(Scripts.beside(here))
                         .map(BadInputException::new)
                         .orElseGet(() -> unknown(module, here)));
         if (Modules.pathOf(module, file).isEmpty()) {

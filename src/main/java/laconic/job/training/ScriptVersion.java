@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import laconic.experiment.Experiment;
 import laconic.process.Script;
 import laconic.store.CheckedFile;
@@ -28,13 +29,18 @@ final class ScriptVersion {
         }
         Path states = folder.isOfJoin() ? folder.checkpoint() : RunFolder.makePrivate(folder.file(Script.STATES));
         file = states.resolve("script");
-        String now = Experiment.hash(sources.stream().map(SourceFile::digest).collect(Collectors.joining()));
+        String now = hashOf(sources.stream());
         before = CheckedFile.textIfIntact(file).orElse(now);
         CheckedFile.write(file, now);
-        return before.equals(now)
+        // Release 88ec26c3 has hashed only the files beside the script.
+        return before.equals(now) || before.equals(hashOf(sources.stream().filter(each -> !each.mayBeInstalled())))
                 ? Optional.empty()
                 : Optional.of("The script has changed since the run was stopped (hash " + before + " then, " + now
                         + " now).");
+    }
+
+    private static String hashOf(Stream<SourceFile> sources) {
+        return Experiment.hash(sources.map(SourceFile::digest).collect(Collectors.joining()));
     }
 
     /** Undoes {@link #update}, for a script that is refused. */

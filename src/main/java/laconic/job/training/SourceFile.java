@@ -65,6 +65,12 @@ public record SourceFile(String name, String digest, String lines) {
         return sources;
     }
 
+    /** A single file, under its whole path. */
+    public static SourceFile of(Path file) {
+        List<String> lines = read(file);
+        return new SourceFile(file.toString(), Experiment.hash(String.join("\n", lines)), hashes(lines));
+    }
+
     /** The files of {@link #withImports}. A module's folder is that of its outermost package, and its packages count as imported. */
     public static List<Path> filesOf(Script script, Path project) {
         Path folder = Modules.root(script.file(), script.module());

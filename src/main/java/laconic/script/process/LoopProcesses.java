@@ -41,6 +41,7 @@ final class LoopProcesses implements ModelProcesses.Backend {
         int firstWorker = !launcher.canStart() ? workers.first() : launcher.firstLoop();
         if (!workers.contains(firstWorker)) {
             first.close();
+            first.closeOutput();
         }
         for (int worker : workers) {
             ProcessRank rank = new ProcessRank(workers.headSet(worker).size(), workers.size());

@@ -177,4 +177,16 @@ class PinnedCodeTest {
             assertThat(code.copyOf("config.yaml").orElseThrow()).hasContent("2");
         }
     }
+
+    @Test
+    void aSettingsFileMaySayThatEachSiteHasItsOwnData() throws IOException {
+        write("train.py", "laconic.sync(model, optimizer, data=settings.data)");
+        for (String setting : List.of("data: own", "data: shared # data: own", "data_dir: own/rows")) {
+            write("conf/site.yaml", setting);
+            try (PinnedCode code = pin()) {
+                assertThat(script("train.py").with(code.variables()).seemsToHaveOwnData())
+                        .isEqualTo(setting.equals("data: own"));
+            }
+        }
+    }
 }

@@ -49,11 +49,10 @@ public final class ChildProcesses implements ProcessSource {
     private boolean killed;
     private Process process;
     private volatile boolean hasOwnData;
-    private boolean hasConnected;
+    private volatile boolean hasConnected;
 
     public ChildProcesses(Script script) throws IOException {
         this.script = script;
-        hasOwnData = script.seemsToHaveOwnData();
         output = script.output() == null
                 ? Files.createTempFile(TemporaryFolder.onDisk(), "output-", ".txt")
                 : script.output();
@@ -196,7 +195,7 @@ public final class ChildProcesses implements ProcessSource {
     /** A run that stores the output has all its workers on this machine. */
     @Override
     public boolean isPrivate() {
-        return hasOwnData && !storesOutput();
+        return !storesOutput() && (hasConnected ? hasOwnData : script.seemsToHaveOwnData());
     }
 
     @Override

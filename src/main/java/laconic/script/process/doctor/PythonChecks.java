@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.StringJoiner;
 import java.util.concurrent.TimeUnit;
 import laconic.process.Script;
 import laconic.process.Scripts;
@@ -39,8 +40,18 @@ public final class PythonChecks {
             imports.%s()
             """;
 
+    /** An old Python must be able to run this. */
+    private static final String VERSION = """
+            import json, sys
+            from importlib import util
+            sys.modules["laconic"] = util.module_from_spec(util.find_spec("laconic"))
+            try:
+                import laconic._python_version
+            except SystemExit as refusal:
+                print("laconic-answer " + json.dumps([str(refusal)]))
+            """;
+
     private static final String ANSWER = "laconic-answer ";
-    private static final String OLD_PYTHON = "Laconic needs Python ";
     private static final Duration QUESTION_LIMIT = Duration.ofMinutes(1);
 
     /** @param code the exit code; null if the process was stopped at its time limit */
@@ -65,23 +76,32 @@ public final class PythonChecks {
      * Empty also if the script may find more than Python does now, or if Python gives no answer.
      */
     public static Optional<String> missingImports(Script script) {
-        List<String> missing = Files.isRegularFile(script.file())
+        List<String> pairs = Files.isRegularFile(script.file())
                 ? ask("print_missing", script, script.file().toString())
                 : List.of();
-        if (missing.isEmpty()) {
+        if (pairs.isEmpty()) {
             return Optional.empty();
         }
+        List<String> missing = new ArrayList<>();
+        StringJoiner importers = new StringJoiner(", ", " (", ")").setEmptyValue("");
+        for (int k = 0; k + 1 < pairs.size(); k += 2) {
+            missing.add(pairs.get(k));
+            Path file = Path.of(pairs.get(k + 1));
+            if (!file.equals(script.file())) {
+                importers.add(ChildProcesses.nameOf(file, Path.of("")) + " imports " + pairs.get(k));
+            }
+        }
         return Optional.of(ChildProcesses.nameOf(script.file(), Path.of("")) + " needs " + String.join(", ", missing)
-                + ", which " + String.join(" ", script.python()) + " lacks; install "
+                + ", which " + String.join(" ", script.python()) + " lacks" + importers + "; install "
                 + (missing.size() == 1 ? "that package" : "these packages")
                 + ", or name another Python in LACONIC_PYTHON");
     }
 
-    /** The sentence with which the package refuses the scripts' Python as too old. Empty also if Python gives no answer. */
-    public static Optional<String> oldVersion(Scripts scripts) {
-        return linesOf("import laconic\n", anyScript(scripts), List.of()).stream()
-                .filter(line -> line.startsWith(OLD_PYTHON))
-                .findFirst();
+    /** A sentence if the scripts' Python cannot be started, or is too old. Empty also if it gives no answer. */
+    public static Optional<String> refusal(Scripts scripts) {
+        return linesOf(VERSION, anyScript(scripts), List.of())
+                .map(lines -> answerIn(lines).stream().findFirst())
+                .orElseGet(() -> Optional.of(String.join(" ", scripts.python()) + " cannot be started" + REMEDY));
     }
 
     /** The file that {@code python -m} would run in the scripts' directory. Empty also if Python gives no answer. */
@@ -91,13 +111,23 @@ public final class PythonChecks {
                 .map(Path::of);
     }
 
+    /** For each module, the file that an import would run, or an empty text. Nothing is imported. Empty if Python gives no answer. */
+    public static List<String> filesOfImports(Scripts scripts, List<String> modules) {
+        return ask("print_origins", anyScript(scripts), String.join(" ", modules));
+    }
+
     /** Stands for a plain script in the scripts' directory. */
     private static Script anyScript(Scripts scripts) {
         return new Script(scripts.python(), scripts.directory(), List.of(), scripts.directory(), Map.of(), null);
     }
 
     private static List<String> ask(String function, Script script, String argument) {
-        for (String line : linesOf(QUESTION.formatted(function), script, List.of(argument))) {
+        return answerIn(
+                linesOf(QUESTION.formatted(function), script, List.of(argument)).orElse(List.of()));
+    }
+
+    private static List<String> answerIn(List<String> lines) {
+        for (String line : lines) {
             if (line.startsWith(ANSWER)) {
                 try {
                     return List.of(new ObjectMapper().readValue(line.substring(ANSWER.length()), String[].class));
@@ -109,17 +139,16 @@ public final class PythonChecks {
         return List.of();
     }
 
-    private static List<String> linesOf(String program, Script script, List<String> arguments) {
+    /** Empty if the Python cannot be started. */
+    private static Optional<List<String>> linesOf(String program, Script script, List<String> arguments) {
         try {
-            return execute(program, script, arguments, QUESTION_LIMIT)
-                    .map(Output::lines)
-                    .orElse(List.of());
+            return execute(program, script, arguments, QUESTION_LIMIT).map(Output::lines);
         } catch (IOException e) {
             logNoAnswer(e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-        return List.of();
+        return Optional.of(List.of());
     }
 
     private static void logNoAnswer(IOException e) {
@@ -180,9 +209,10 @@ public final class PythonChecks {
             String where = checks.isEmpty()
                     ? ""
                     : " in the check that follows '" + checks.getLast().name() + "'";
+            String ofPython = said.contains("LACONIC_PYTHON") ? "" : REMEDY;
             String remedy = !ended
                     ? "; try again, because a first import can be slow"
-                    : checks.isEmpty() ? REMEDY : "; check that this library or device works without Laconic";
+                    : checks.isEmpty() ? ofPython : "; check that this library or device works without Laconic";
             checks.add(new Check("Python", Verdict.FAILED, python + how + where + said + remedy));
         }
         return checks;
