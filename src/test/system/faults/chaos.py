@@ -227,7 +227,7 @@ class Counted:
         self.responders = {int(row["round"]): row["responders"].split() for row in rows(run / "participation.csv")}
         self.joins = [
             (int(number), int(slot))
-            for number, slot in re.findall(r"round (\d+), node (\d+): joined", (run / "log.txt").read_text())
+            for slot, number in re.findall(r"worker (\d+): joined.* \(round (\d+), ", (run / "log.txt").read_text())
         ]
         self.end = began + self.clock[-1][0]
 

@@ -138,8 +138,8 @@ def judged(name, code, run, disturbed):
     row = rows(run / "rounds.csv")
     log = (run / "log.txt").read_text() if (run / "log.txt").exists() else ""
     incidents = {
-        kind: sorted({int(number) for number in re.findall(rf"round (\d+), node \d+: {kind}", log)})
-        for kind in ("peer lost", "peer returned")
+        kind: sorted({int(number) for number in re.findall(rf"peer \d+ {words}.* \(round (\d+), ", log)})
+        for kind, words in (("peer lost", "is out of the run"), ("peer returned", "takes part again"))
     }
     last = row[-1] if row else {}
     live = [int(each["live_peers"]) for each in row] or [0]

@@ -57,7 +57,7 @@ def has_handed_over(leader):
     """A slice may move just before the wait for it ends, even on these links. The machine then needs no checkpoint."""
     worker = re.findall(r"this machine runs worker (\d+)", leader.printed())[-1]
     (log,) = leader.folder.glob("runs/*/log.txt")
-    since_signal = log.read_text().rpartition("resumed after round")[2].partition("it was told to leave")[2]
+    since_signal = log.read_text().rpartition("the run is resumed")[2].partition("it was told to leave")[2]
     return re.search(rf"slice moved: slice \d+, from worker {worker}\b", since_signal) is not None
 
 

@@ -36,4 +36,5 @@ def test_no_row_is_missing_while_machines_come_leave_and_die_and_after_a_power_c
     assert all(result.rows[EPOCHS - 1, row] == 1 for row in range(task.ROWS))
     assert "aggregation = split" in next(job.first.folder.glob("runs/*/experiment.conf")).read_text()
     assert any(each.startswith("Batches were trained twice") for each in summary["suffered"])
-    assert abs(sum(summary["step_shares"]) - 1) < 0.01 and "steps by worker 0: " in job.first.printed()
+    assert abs(sum(summary["step_shares"]) - 1) < 0.01 and len(summary["machine_shares"]) >= 4
+    assert all(f"{name}: " in job.first.printed() for name in summary["machine_shares"])

@@ -152,7 +152,7 @@ def test_another_machine_becomes_the_first_and_the_old_one_cannot_disturb_it(tmp
 
         job.inject([take_over(2), again(1), steps(30), sigterm(2), again(1, 2), steps(1)])
         old.type(old_words)
-        job.wait("the old first machine", lambda: "has joined as the first member" in old.printed())
+        job.wait("the old first machine", lambda: "has joined as the first one" in old.printed())
         job.inject([kill(0), steps(30)])
         result = job.finish()
 

@@ -60,6 +60,9 @@ def test_a_removed_machine_is_cut_off_and_the_restarted_run_goes_on_without_it(u
     project.await_steps(north=north, east=east)
     assert project.finish(north, east) == [0, 0]
     assert "warning: The owner has revoked the token of south" in north.printed()
+    story = next(north.folder.glob("runs/*/log.txt")).read_text()
+    assert "south has joined" in story and "south is removed" in story and "north continues the run" in story
+    assert "was lost" not in story + north.printed()
 
 
 @pytest.mark.slow
@@ -74,7 +77,7 @@ def test_a_restarted_run_waits_for_all_its_machines_after_the_removal_of_an_unus
     north.end()
     east.kill()
 
-    await_line(user.type("north", "join", *options, *MODULE), "has joined as the first member")
+    await_line(user.type("north", "join", *options, *MODULE), "has joined as the first one")
 
     assert user.status("north")["waits_for"] == "1 more of its 2 machines: east"
 

@@ -17,6 +17,7 @@ import laconic.experiment.trial.Trial;
 import laconic.job.training.ExperimentOptions;
 import laconic.network.ClusterException;
 import laconic.node.Row;
+import laconic.node.event.Count;
 import laconic.process.ExitCodes;
 import laconic.report.JsonLine;
 import laconic.report.Units;
@@ -289,7 +290,7 @@ final class AdviseCommand extends JsonCommand {
                 + (link.equals(Link.of(file.network())) ? ", " : " as the server's allows, ")
                 + time(link.latencySeconds()) + " one way"
                 + (link.loss() == 0 ? "" : ", loss " + Decimal.exact(link.loss()))
-                + (measured == null ? "" : ", the worst of " + measured.members() + " members");
+                + (measured == null ? "" : ", the worst of " + Count.of(measured.members(), "machine"));
     }
 
     private void print(PrintWriter out, Experiment file, Link link, double loss, List<Advice> ranked, Forecast dense) {

@@ -22,6 +22,7 @@ import laconic.experiment.Place;
 import laconic.job.training.ExperimentOptions;
 import laconic.job.training.RunFolder;
 import laconic.job.training.Training;
+import laconic.node.event.Count;
 import laconic.process.ExitCodes;
 import laconic.report.JsonLine;
 import laconic.report.Units;
@@ -139,7 +140,7 @@ final class SweepCommand extends JsonCommand {
         String count = runs == 1 ? "1 run" : runs + " runs";
         return rounds == Long.MAX_VALUE || first.needsScript()
                 ? count
-                : count + (runs == 1 ? "" : ", the first") + " of at most " + rounds + " rounds";
+                : count + (runs == 1 ? "" : ", the first") + " of at most " + Count.of(rounds, "round");
     }
 
     private int search() throws Exception {

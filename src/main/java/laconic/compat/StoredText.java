@@ -23,10 +23,11 @@ import laconic.node.event.Wording;
 public final class StoredText {
 
     private static final String NUMBER = "(\\d{1,9})";
-    private static final Pattern OF_SLICE = Pattern.compile(SliceLost.SENTENCE.replace("%s", NUMBER));
-    private static final Pattern OF_BATCHES =
-            Pattern.compile("(" + Batches.REPEATED.replace(" or silent", "(?: or silent)?") + "|" + Batches.MISSED + ")"
-                    + NUMBER + "(?: more, and " + NUMBER + ")? so far.");
+    private static final Pattern OF_SLICE = Pattern.compile(SliceLost.SENTENCE.replace("%s", NUMBER) + ".*");
+    private static final Pattern OF_BATCHES = Pattern.compile(("(?:" + Batches.REPEATED + "|(" + Batches.MISSED + "))")
+                    .replace(" or silent", "(?: or silent)?")
+                    .replace("an absent", "(?:an absent|a lost)")
+            + NUMBER + "(?: more, and " + NUMBER + ")? so far.");
     private static final Pattern OF_RETURN = Pattern.compile("(?:Peer " + NUMBER + "|(All)|The)[ a-z]+("
             + String.join("|", WentBack.RETURNS) + ")(?:its start|\\w+ checkpoint of round " + NUMBER + ").*");
 
@@ -63,7 +64,7 @@ public final class StoredText {
         }
         if (it.usePattern(OF_BATCHES).matches()) {
             int more = number.applyAsInt(2);
-            return new Batches(it.group(1).equals(Batches.MISSED), more, Math.max(more, number.applyAsInt(3)));
+            return new Batches(it.group(1) != null, more, Math.max(more, number.applyAsInt(3)));
         }
         if (it.usePattern(OF_RETURN).matches() && WentBack.RETURNS.contains(it.group(3))) {
             int who = it.group(2) == null

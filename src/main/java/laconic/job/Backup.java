@@ -324,7 +324,7 @@ final class Backup implements StateMachine<Backup.Event> {
         if (isOfOtherCommand) {
             throw new Failure(
                     Ending.badInput(
-                            "the keeper has an unfinished run with other options, arguments or members;"
+                            "the keeper has an unfinished run with other options, arguments or --members;"
                                     + " repeat those, or begin another run with an empty keeper, as under another name of the Helm release"));
         }
         return newest;

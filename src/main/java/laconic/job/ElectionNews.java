@@ -10,6 +10,7 @@ import laconic.actor.rules.Roster;
 import laconic.job.election.Participant;
 import laconic.job.election.Role;
 import laconic.job.election.Standing;
+import laconic.node.event.Count;
 
 /** Tells a machine's user who leads, where the results are, and what the run waits for. Each sentence is printed when it changes. */
 public final class ElectionNews {
@@ -94,7 +95,7 @@ public final class ElectionNews {
                     standing.present().stream().filter(Participant::trains).count();
             return (trainers < membersMin
                             ? Roster.waiting(membersMin, (int) trainers)
-                            : trainers + " members are here; waiting for any others")
+                            : Count.of(trainers, "machine") + (trainers == 1 ? " is" : " are") + " here; waiting for any others")
                     + lacking;
         }
         Set<String> voters = standing.entry().voters().present().keySet();

@@ -40,7 +40,7 @@ public record MemberRange(int min, int max) {
     public List<String> overrides(int workers) {
         if (workers < max) {
             throw new BadInputException("--members " + this
-                    + " needs a worker for each member, but the experiment has workers = " + workers);
+                    + " needs a worker for each machine, but the experiment has workers = " + workers);
         }
         return List.of("workers-min=" + min * (workers / max));
     }

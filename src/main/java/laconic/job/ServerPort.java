@@ -19,6 +19,9 @@ public interface ServerPort {
     /** Completes when this machine itself is admitted to the server's endpoint. */
     CompletableFuture<Void> admission();
 
+    /** Adds a sentence to the run's log, and returns at once. */
+    default void record(String sentence) {}
+
     /** Opens or makes the run directory, and returns its path. */
     CompletableFuture<String> openDirectory(RunCopy before);
 

@@ -8,6 +8,7 @@ import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import laconic.actor.rules.Roster;
+import laconic.node.event.Count;
 
 /**
  * A {@link Term}'s way to its complete experiment: starts the server, waits for the members, and has their scripts start. A member whose script
@@ -161,7 +162,7 @@ final class Start {
             if (server.hasScriptFailed()) {
                 return List.of();
             }
-            String reason = "only " + here.names().size() + " of " + range.min() + " members have come within "
+            String reason = "only " + here.names().size() + " of " + Count.of(range.min(), "machine") + " came within "
                     + job.waits().members().toSeconds() + " s";
             throw Failure.shared(Ending.unfinished(reason));
         });
@@ -190,7 +191,7 @@ final class Start {
             if (count < job.members().min()) {
                 terminal.notice(Roster.waiting(job.members().min(), count));
             } else if (count > 1) {
-                terminal.notice(count + " members are here; their scripts start");
+                terminal.notice(count + " machines are here; their scripts start");
             }
         }
         boolean isSettled =

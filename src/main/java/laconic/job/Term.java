@@ -149,7 +149,7 @@ public final class Term implements StateMachine<Term.Event> {
         this.job = job;
         this.server = server;
         this.siblings = siblings;
-        this.terminal = terminal;
+        this.terminal = terminal.copyingTo(server::record);
         phases = new Phases<>(host, Phase.PREPARING);
         lasting = new Steps(host);
         health = new Health(host, lasting, server, job.timeouts().disk());
@@ -263,7 +263,7 @@ public final class Term implements StateMachine<Term.Event> {
         if (!phases.is(Phase.STARTING) && !phases.is(Phase.SERVING)) {
             return Steps.done(false);
         }
-        terminal.notice("laconic remove revokes the token of " + name);
+        terminal.notice(name + " is removed: laconic remove revokes its token");
         CompletableFuture<Void> revoked =
                 lasting.call("store a removal", job.timeouts().disk(), server.revoke(name));
         return commit(copy.removing(List.of(name)))

@@ -113,6 +113,21 @@ public sealed interface Report {
             this(kind, node, round, detail, nanos, false);
         }
 
+        /** The detail of a loss that the owner has ordered. A frame has no other place for that. */
+        private static final String REMOVED = "its machine was removed";
+
+        public boolean isLoss() {
+            return kind == Kind.WORKER_LOST || kind == Kind.PEER_LOST;
+        }
+
+        public Incident asRemoval() {
+            return new Incident(kind, node, round, REMOVED, nanos);
+        }
+
+        public boolean isRemoval() {
+            return isLoss() && REMOVED.equals(detail);
+        }
+
         /** An incident without a time yet. */
         public Incident(Kind kind, int node, long round, String detail) {
             this(kind, node, round, detail, 0);

@@ -25,16 +25,18 @@ final class IncidentRecord {
     private final Path directory;
     private final Trial trial;
     private final TextLog log;
+    private final WorkerRecord workers;
     private final Set<IncidentMark> marks = new LinkedHashSet<>();
     private int incidents;
     private long declined;
     private Report.Incident lastDeclined;
     private boolean isSimulated;
 
-    IncidentRecord(Path directory, Trial trial, TextLog log) {
+    IncidentRecord(Path directory, Trial trial, TextLog log, WorkerRecord workers) {
         this.directory = directory;
         this.trial = trial;
         this.log = log;
+        this.workers = workers;
     }
 
     /** Keeps the stored marks from before the checkpoint of a round. */
@@ -72,7 +74,7 @@ final class IncidentRecord {
             lastDeclined = incident;
         }
         boolean vacant = isVacancy(incident);
-        incidents += vacant ? 0 : 1;
+        incidents += vacant || incident.isEndOfLoop() || incident.isRemoval() || workers.isReplay() ? 0 : 1;
         IncidentMark mark = vacant
                 ? new IncidentMark(incident.round(), Double.NaN, Absences.VACANT, incident.node())
                 : incident.isEndOfLoop() ? null : IncidentMark.of(incident);
@@ -82,14 +84,37 @@ final class IncidentRecord {
                             ? mark.at(incident.nanos())
                             : mark);
         }
+        if (workers.isReplay()) {
+            return;
+        }
         if (vacant) {
-            log.add(TextLog.at(incident.nanos()) + "worker " + incident.node() + " has not come yet");
+            log.add(who(incident) + " has not come yet");
+        } else if (incident.isRemoval() && workers.names().known(incident.node()).isEmpty()) {
+            log.add("no machine runs " + who(incident) + ", because one was removed"); // It may have had another number.
         } else if (incidents <= INCIDENTS_LOGGED) {
-            log.add(TextLog.at(incident.nanos()) + "round " + incident.round() + ", node " + incident.node() + ": "
-                    + incident.kind().name().toLowerCase(Locale.ROOT).replace('_', ' ') + ": " + incident.detail());
+            String when = String.format(Locale.ROOT, " (round %d, at %.3f s)", incident.round(), incident.nanos() / 1e9);
+            log.add(workers.names().in(who(incident) + what(incident)) + when);
         } else if (incidents == INCIDENTS_LOGGED + 1) {
             log.add("further incidents are not logged");
         }
+    }
+
+    private String who(Report.Incident incident) {
+        boolean gossips = trial.experiment().gossips();
+        boolean isHub = incident.node() < 0 || incident.node() >= trial.n();
+        return isHub ? (gossips ? "the coordinator" : "the server") : (gossips ? "peer " : "worker ") + incident.node();
+    }
+
+    private static String what(Report.Incident incident) {
+        if (incident.isEndOfLoop()) {
+            return " has ended its training loop";
+        }
+        return switch (incident.kind()) {
+            case WORKER_LOST, PEER_LOST -> " is out of the run: " + incident.detail();
+            case WORKER_RETURNED, PEER_RETURNED -> " takes part again";
+            default ->
+                ": " + incident.kind().name().toLowerCase(Locale.ROOT).replace('_', ' ') + ": " + incident.detail();
+        };
     }
 
     /** For a training loop in real time: each injected fault with its cost. */
@@ -101,9 +126,9 @@ final class IncidentRecord {
     }
 
     private boolean isVacancy(Report.Incident incident) {
-        return (incident.kind() == Report.Incident.Kind.WORKER_LOST
-                        || incident.kind() == Report.Incident.Kind.PEER_LOST)
+        return incident.isLoss()
                 && !incident.isEndOfLoop()
+                && !incident.isRemoval()
                 && new Absences(marks).isVacancy(incident, trial.experiment().workersMin());
     }
 

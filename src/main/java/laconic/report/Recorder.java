@@ -18,8 +18,10 @@ import laconic.experiment.data.SplitFile;
 import laconic.experiment.trial.Trial;
 import laconic.node.Report;
 import laconic.node.Row;
+import laconic.node.event.Count;
 import laconic.node.event.Limit;
 import laconic.node.event.Logged;
+import laconic.node.event.LoopProgress;
 import laconic.node.event.RunEvent;
 import laconic.node.event.Validation;
 import laconic.node.event.Wording;
@@ -36,6 +38,7 @@ import laconic.report.directory.SiteSummary;
 import laconic.report.directory.SummaryJson;
 import laconic.report.directory.TopologyFile;
 import laconic.report.directory.Warning;
+import laconic.report.directory.WorkersCsv;
 import laconic.report.page.RunReport;
 
 /**
@@ -48,6 +51,8 @@ public final class Recorder implements Consumer<Report> {
     private final Trial trial;
     private final RoundsCsv rounds;
     private final TextLog log;
+    private final ProgressLog steps;
+    private final WorkerRecord workers;
     private final IncidentRecord incidents;
     private final Verdict verdict;
     private ParticipationCsv participation;
@@ -90,18 +95,18 @@ public final class Recorder implements Consumer<Report> {
         this.trial = trial;
         this.rounds = rounds;
         this.models = models;
-        script = new ScriptRecord(directory, trial);
-        logged = new LoggedCsv(directory);
         log = new TextLog(directory);
-        incidents = new IncidentRecord(directory, trial, log);
+        steps = new ProgressLog(log);
+        workers = new WorkerRecord(directory, log);
+        script = new ScriptRecord(directory, trial, log, workers);
+        logged = new LoggedCsv(directory);
+        incidents = new IncidentRecord(directory, trial, log, workers);
         verdict = new Verdict(directory, trial, script, incidents);
         if (trial.mixing() != null) {
             TopologyFile.of(trial.mixing()).write(directory.resolve("topology.json"));
         }
-        log.add("laconic " + Version.text() + ", Java " + Runtime.version() + ": " + trial.headline());
-        for (String note : trial.notes()) {
-            log.add(note);
-        }
+        log.addNew(List.of("laconic " + Version.text() + ", Java " + Runtime.version() + ": " + trial.headline()));
+        log.addNew(trial.notes());
     }
 
     /**
@@ -142,7 +147,9 @@ public final class Recorder implements Consumer<Report> {
         }
         List<Row> before = recorder.rows();
         recorder.last = before.isEmpty() ? null : before.getLast();
-        recorder.log.add("resumed " + (round < 0 ? "from the beginning" : "after round " + round));
+        String where = round < 0 ? " from the beginning" : " after round " + round;
+        // Training loops are far beyond their last row, and say themselves at which step they go on.
+        recorder.log.add("the run is resumed" + (trial.experiment().hasLoop() ? "" : where));
         return recorder;
     }
 
@@ -189,6 +196,14 @@ public final class Recorder implements Consumer<Report> {
             return;
         }
         try {
+            workers.take(report).forEach(this::record);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private void record(Report report) {
+        try {
             if (participation != null) {
                 participation.append(report);
             }
@@ -199,6 +214,9 @@ public final class Recorder implements Consumer<Report> {
                 models.keep(evaluated.row()); // first, because a row implies that its model exists
                 last = evaluated.row();
                 rounds.append(last);
+                if (!trial.experiment().hasLoop()) {
+                    steps.take(last);
+                }
                 if (events != null) {
                     events.append(last);
                 }
@@ -217,8 +235,10 @@ public final class Recorder implements Consumer<Report> {
                 for (IncidentMark each : ofFault) {
                     incidents.mark(each);
                 }
-                if (printed.event() instanceof RunEvent.News news) {
-                    log.add((ofFault.isEmpty() ? "round " + printed.round() + ": " : "") + names().in(news));
+                if (printed.event() instanceof RunEvent.News news && !workers.isReplay()) {
+                    log.add(names().in(news));
+                } else if (printed.event() instanceof LoopProgress progress && !workers.isReplay()) {
+                    steps.take(progress);
                 }
             } else if (report instanceof Report.Finished end) {
                 finished = end.named(names());
@@ -235,7 +255,7 @@ public final class Recorder implements Consumer<Report> {
 
     /** For a training loop in real time: each injected fault with its cost. Valid once this recorder is closed. */
     public synchronized List<String> faultCosts() throws IOException {
-        return incidents.faultCosts(last);
+        return incidents.faultCosts(last).stream().map(names()::in).toList();
     }
 
     /** The exit code of the first script that has failed; 0 if none has. */
@@ -280,6 +300,11 @@ public final class Recorder implements Consumer<Report> {
     /** The newest that the hub has reported. */
     public synchronized WorkerNames names() {
         return script.names();
+    }
+
+    /** Gives each machine of the whole run its own numbers. */
+    public synchronized WorkersCsv.Numbering numbering() {
+        return workers.numbering();
     }
 
     /** The loss of a trainer's last evaluation, as the report has it; NaN for none. */
@@ -332,6 +357,8 @@ public final class Recorder implements Consumer<Report> {
             return;
         }
         closed = true;
+        workers.release().forEach(this::record);
+        workers.nameAbsent();
         rounds.close();
         if (participation != null) {
             participation.close();
@@ -341,7 +368,6 @@ public final class Recorder implements Consumer<Report> {
         }
         if (refusal() != null) {
             log.add("refused: " + refusal());
-            log.close();
             earlier.restore();
             return;
         }
@@ -349,18 +375,15 @@ public final class Recorder implements Consumer<Report> {
         mean = last == null ? null : MeanModel.of(last, trial.problem());
         boolean isWhole = finished != null && finished.outcome() == Report.Outcome.STOPPED;
         verdict.judge(why, finished, isWhole ? rows() : List.of(), last, mean, modelRound());
-        for (Warning warning : verdict.warnings()) {
-            log.add("warning: " + warning.text());
-        }
+        log.addNew(verdict.unprintedWarnings().stream()
+                .filter(warning -> !script.isEarlier(warning))
+                .map(warning -> "warning: " + warning.text())
+                .toList());
         if (verdict.incomplete().isPresent()) {
             log.add(verdict.incomplete().get());
         }
         Reach reach = last == null ? null : Reach.of(last, modelRound(), RunDirectory.progress(directory));
-        boolean isDeserted = finished != null && finished.cause() == Report.Finished.Cause.DESERTED;
-        log.add((last == null ? "" : TextLog.at(Math.round(1e9 * reach.seconds()))) + "ended: "
-                + (isDeserted ? finished.ending() : why)
-                + (incidents.count() > 0 ? "; " + incidents.count() + " incidents" : ""));
-        log.close();
+        logEnd(why, reach);
         if (!digest().isEmpty()) {
             models.end(finished);
         }
@@ -371,6 +394,20 @@ public final class Recorder implements Consumer<Report> {
         writeSummaryAndPage(why, reach);
     }
 
+    /** @param reach null without a row */
+    private void logEnd(String why, Reach reach) throws IOException {
+        boolean isStop = finished == null && why.equals(Wording.INTERRUPTED);
+        if (!isStop) { // A stop names the step from which the run goes on.
+            steps.add(numbering().of(RunDirectory.progress(directory)).atEnd());
+        }
+        if (modelRound() > 0) {
+            log.add("the model is saved in " + directory.resolve("model.safetensors"));
+        }
+        log.add((isStop ? "the run was stopped" : "ended: " + (finished == null ? why : finished.ending()))
+                + (reach == null ? "" : "; " + Units.seconds(reach.seconds()) + " in all")
+                + (incidents.count() > 0 ? "; " + Count.of(incidents.count(), "incident") : ""));
+    }
+
     private void writeSummaryAndPage(String why, Reach reach) throws IOException {
         Experiment experiment = trial.experiment();
         Report.Outcome outcome = finished == null ? Report.Outcome.FAILED : finished.outcome();
@@ -379,6 +416,9 @@ public final class Recorder implements Consumer<Report> {
         if (outcome != Report.Outcome.STOPPED
                 && !RunDirectory.progress(directory).lines().isEmpty()) {
             reach.correct(summary, last);
+        }
+        if (experiment.isAutomatic()) {
+            summary.put(RunDirectory.AUTOMATIC, experiment.gossips() ? "auto gossip" : "auto");
         }
         summary.put("digest", digest());
         summary.put("version", Version.text());
@@ -396,7 +436,8 @@ public final class Recorder implements Consumer<Report> {
             summary.put("best_model", models.best());
         }
         script.addTo(summary);
-        LoggedCurves curves = LoggedCurves.of(logged.read());
+        LoggedCurves curves =
+                LoggedCurves.of(logged.read().stream().map(numbering()::of).toList());
         curves.addTo(summary);
         verdict.steps().ifPresent(steps -> steps.addTo(summary));
         summary.put("rows_trained", setbacks().rowsTrained());
@@ -407,7 +448,8 @@ public final class Recorder implements Consumer<Report> {
         SummaryJson.write(directory.resolve("summary.json"), summary);
         RunReport.write(
                 RunDirectory.read(directory),
-                RunDirectory.progress(directory),
+                numbering().of(RunDirectory.progress(directory)),
+                names(),
                 script.validations.all(),
                 curves,
                 directory.resolve("report.html"));

@@ -54,7 +54,8 @@ final class ScriptRecord {
     /** The warnings from before the run was resumed. */
     private final Set<String> earlier;
 
-    private WorkerNames names = WorkerNames.NONE;
+    private final TextLog log;
+    private final WorkerRecord workers;
     final ValidationCsv validations;
     private String understood;
     private String pace;
@@ -69,9 +70,11 @@ final class ScriptRecord {
     /** Null before this process's first progress. */
     private ProgressClock clock;
 
-    ScriptRecord(Path directory, Trial trial) throws IOException {
+    ScriptRecord(Path directory, Trial trial, TextLog log, WorkerRecord workers) throws IOException {
         this.directory = directory;
         this.trial = trial;
+        this.log = log;
+        this.workers = workers;
         validations = new ValidationCsv(directory);
         if (Files.exists(directory.resolve(WARNINGS))) {
             Files.readAllLines(directory.resolve(WARNINGS))
@@ -92,12 +95,11 @@ final class ScriptRecord {
 
     void take(Report.Script report) throws IOException {
         RunEvent event = report.event();
+        WorkerNames names = names();
         if (event instanceof Validation validation) {
             validations.add(report.worker(), validation);
         } else if (event instanceof SiteTable table) {
             sites = SiteSummary.of(table);
-        } else if (event instanceof WorkerNames now) {
-            names = now;
         } else if (event instanceof Tally ofAll) {
             tally = ofAll;
         } else if (event instanceof RunEvent.Untrained counted) {
@@ -113,7 +115,7 @@ final class ScriptRecord {
         } else if (event instanceof RunEvent.LossRise) {
             LossRises.append(directory, names.in(event));
         } else if (event instanceof RunEvent.PaceSetter) {
-            pace = event.text();
+            pace = names.in(event);
         } else if (event instanceof RunEvent.Understood && understood == null) {
             understood = event.text();
         } else if (event instanceof RunEvent.LostState) {
@@ -138,8 +140,9 @@ final class ScriptRecord {
     }
 
     private void add(RunEvent.Trouble warning) throws IOException {
-        if (warnings.putIfAbsent(warning, names.in(warning)) == null) {
+        if (warnings.putIfAbsent(warning, names().in(warning)) == null) {
             append(WARNINGS, warning.text() + "\n");
+            log.add("warning: " + warnings.get(warning));
         }
     }
 
@@ -166,7 +169,7 @@ final class ScriptRecord {
     }
 
     WorkerNames names() {
-        return names;
+        return workers.names();
     }
 
     SiteSummary sites() {
@@ -198,7 +201,11 @@ final class ScriptRecord {
 
     /** Adds the fields of {@code summary.json}. */
     void addTo(Map<String, Object> summary) throws IOException {
-        Map<Integer, Double> shares = RunDirectory.progress(directory).shares();
+        LoopProgress progress = RunDirectory.progress(directory);
+        Map<Integer, Double> ofMachines = workers.numbering().of(progress).shares();
+        // A run that has had more machines than numbers cannot give each machine an entry.
+        boolean fit = ofMachines.keySet().stream().allMatch(worker -> worker < trial.n());
+        Map<Integer, Double> shares = fit ? ofMachines : progress.shares();
         if (!shares.isEmpty()) {
             summary.put(
                     "step_shares",
@@ -206,7 +213,12 @@ final class ScriptRecord {
                             .mapToObj(worker -> Math.round(1000 * shares.getOrDefault(worker, 0.0)) / 1000.0)
                             .toList());
         }
-        List<String> named = IntStream.range(0, trial.n()).mapToObj(names::of).toList();
+        Map<String, Double> byName = new LinkedHashMap<>(names().sum(ofMachines));
+        if (!byName.isEmpty()) {
+            byName.replaceAll((name, share) -> Math.round(1000 * share) / 1000.0);
+            summary.put("machine_shares", byName);
+        }
+        List<String> named = IntStream.range(0, trial.n()).mapToObj(names()::of).toList();
         if (named.stream().anyMatch(Objects::nonNull)) {
             summary.put(RunReport.WORKER_NAMES, named);
         }

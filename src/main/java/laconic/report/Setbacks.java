@@ -31,7 +31,7 @@ public record Setbacks(List<String> suffered, OptionalDouble rowsTrained) {
         List<String> suffered = new ArrayList<>();
         Stream<String> slices = only(events, RunEvent.SliceLost.class)
                 .map(each -> "slice " + each.slice() + " in round " + each.round());
-        add(suffered, "Slices were lost with their residuals", slices.toList());
+        add(suffered, "Slices were lost with their unsent updates", slices.toList());
         Stream<String> returns = only(events, RunEvent.WentBack.class)
                 .filter(each -> each.after() != RunEvent.WentBack.After.ORDERLY_STOP)
                 .map(each -> each.round() < 0 ? "to its start" : "to the checkpoint of round " + each.round())

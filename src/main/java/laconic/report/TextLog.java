@@ -1,33 +1,65 @@
 package laconic.report;
 
+import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.Writer;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Clock;
+import java.time.ZonedDateTime;
+import java.time.format.DateTimeFormatter;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 
-/** Appends to a run's {@code log.txt}. */
-final class TextLog {
+/** Appends to a run's {@code log.txt}. Each line has its time of day. It is one write, so the recorder and the leader can share the file. */
+public record TextLog(Path directory, Clock clock) {
 
-    private final Writer log;
+    public static final String NAME = "log.txt";
 
-    TextLog(Path directory) throws IOException {
-        log = Files.newBufferedWriter(
-                directory.resolve("log.txt"), StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+    private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss z", Locale.ROOT);
+    private static final String AFTER_TIME = "  ";
+
+    public TextLog(Path directory) {
+        this(directory, Clock.systemDefaultZone());
     }
 
-    void add(String line) throws IOException {
-        log.write(line + System.lineSeparator());
-        log.flush(); // The process may be killed.
+    void add(String sentence) throws IOException {
+        add(ZonedDateTime.now(clock), sentence);
     }
 
-    /** Formats a time of the run's own clock. */
-    static String at(long nanos) {
-        return String.format(Locale.ROOT, "%.3f s, ", nanos / 1e9);
+    public void add(ZonedDateTime time, String sentence) throws IOException {
+        String line = TIME.format(time) + AFTER_TIME + inOneLine(sentence) + System.lineSeparator();
+        Files.write(
+                directory.resolve(NAME),
+                line.getBytes(StandardCharsets.UTF_8),
+                StandardOpenOption.CREATE,
+                StandardOpenOption.APPEND);
     }
 
-    void close() throws IOException {
-        log.close();
+    /** Adds the sentences that the log does not have yet. The lines of earlier releases have no time. */
+    void addNew(List<String> sentences) throws IOException {
+        Set<String> missing = new LinkedHashSet<>();
+        sentences.forEach(each -> missing.add(inOneLine(each)));
+        try (var lines = new BufferedReader(
+                new InputStreamReader(Files.newInputStream(directory.resolve(NAME)), StandardCharsets.UTF_8))) {
+            for (String line = lines.readLine(); line != null && !missing.isEmpty(); line = lines.readLine()) {
+                missing.remove(line);
+                missing.remove(line.substring(Math.max(0, line.indexOf(AFTER_TIME))).strip());
+            }
+        } catch (NoSuchFileException _) {
+            // The user has deleted the log, so all sentences are new.
+        }
+        for (String sentence : missing) {
+            add(sentence);
+        }
+    }
+
+    private static String inOneLine(String sentence) {
+        return sentence.strip().replaceAll("\\R\\s*", " ");
     }
 }

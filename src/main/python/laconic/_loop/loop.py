@@ -23,6 +23,7 @@ from laconic._channel.deal_channel import DealChannel
 from laconic._loop.answers import Answers
 from laconic._loop.closure_steps import ClosureSteps
 from laconic._loop.connected_script import ConnectedScript
+from laconic._loop.evaluation_watch import EvaluationWatch
 from laconic._loop.optimizer_hooks import OptimizerHooks
 from laconic._loop.parts import Parts
 from laconic._loop.round_events import RoundEvents
@@ -103,6 +104,7 @@ class Loop(ConnectedScript):
         self.left_by: str | None = None  # the exception that has left the block of laconic.sync
         self.pace: OwnPace | None = None  # None unless steps are dealt to this worker, from `start` on
         self.closure: ClosureSteps | None = None  # None unless the method takes gradients, from `start` on
+        self.evaluations = EvaluationWatch(self.model, self.connection)
         self._tally = Tally(self)
         self._final_weights: Weights = lambda: None
         self._is_returning = False
@@ -148,6 +150,8 @@ class Loop(ConnectedScript):
                 if self.pace:
                     self.refuse_absent()
             self.rounds.start_clock()
+            if self.channel.is_child and not group.current.process:
+                self.evaluations.start()
             self._is_returning = self.state.target is not None
 
     def refuse_absent(self) -> None:
@@ -210,6 +214,7 @@ class Loop(ConnectedScript):
             self.connection.interrupted()
         self.plan.on_step()
         self._may_refuse_absent = False
+        self.evaluations.on_step()
         # The way to a later step, and the libraries that a first step loads, would look like a slow machine.
         if self._is_returning:
             self._is_returning = False

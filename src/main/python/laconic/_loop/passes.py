@@ -336,6 +336,7 @@ def _from_own_place(shard: Shard, address: Address, done: int) -> Iterator[Any]:
 
 def _batches(shard: Shard) -> str:
     count, size = shard.count(), shard.batch_size()
+    batches = "1 batch" if count == 1 else f"{count or 'all'} batches"
     if isinstance(shard, Pooled):
         shares = ", ".join(map(str, shard.shares.counts))
         return (
@@ -344,15 +345,13 @@ def _batches(shard: Shard) -> str:
             else f"the sites keep their streams, with the weights {shares}"
         )
     if shard.sharing.dealt_to:
-        return (
-            f"{count or 'all'} batches{f' of {size}' if size else ''} in each {'epoch' if count else 'pass'}, "
-            "for all workers together"
-        )
+        span = "epoch" if count else "pass"
+        return f"{batches}{f' of {size}' if size else ''} in each {span}, for all workers together"
     if isinstance(shard, Consecutive):
         return f"{count} consecutive items of {len(shard.loader)} in each epoch"
     of_size = f" of {size}" if size else ""
     if isinstance(shard, Whole) and shard.sharing.workers > 1:
-        return f"{count or 'all'} batches{of_size} of the worker's own loader in each epoch"
+        return f"{batches}{of_size} of the worker's own loader in each epoch"
     if count is None:
         return f"each takes one in {shard.sharing.workers} batches{of_size} of a stream"
-    return f"{count} batches{of_size} in each epoch"
+    return f"{batches}{of_size} in each epoch"

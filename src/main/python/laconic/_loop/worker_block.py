@@ -417,6 +417,7 @@ class WorkerBlock(Block):
             return
         mark = self._arrive()
         highest = self._loop.average(mark=mark)
+        self._loop.evaluations.on_average()
         self._files.on_met(self._loop.connection.round)
         if mark:
             self._multiples.skip_to(highest)

@@ -138,7 +138,8 @@ class Accidents:
         self._turn.clear()
         if not lanes:
             self.lost_steps += steps
-            self._count(set(), excess, f"its last {steps} steps are lost", is_in_series)
+            lost = "its last step is lost" if steps == 1 else f"its last {steps} steps are lost"
+            self._count(set(), excess, lost, is_in_series)
         elif culprits and (bad := culprits & lanes.suspects) and self._blames >= 1:
             self._blames -= 1
             lanes.give_back_all(set(), left_out=bad)

@@ -109,7 +109,7 @@ function peersSection(section) {
     const cut = edges.filter(e => e.some(i => states[i] === 'dead')).length;
     picture.replaceChildren(graphPicture({ n, edges, states, server: false, positions, label: 'who talks to whom' }));
     note.textContent = (moves.length ? `After round ${round}: ` : '')
-        + (dead ? `${n - dead} peers are live, ${dead} lost (crossed), ${cut} edges suspended (dashed).`
+        + (dead ? `${n - dead} ${n - dead === 1 ? 'peer is' : 'peers are'} live, ${dead} lost (crossed), ${cut} ${cut === 1 ? 'edge' : 'edges'} suspended (dashed).`
             : `${moves.length ? 'all' : 'All'} ${n} peers are live.`);
   }
   figure.append(picture);

@@ -9,6 +9,7 @@ const X_AXES = ['round', 'step', 'time_s', 'bits'];
 const NOT_PLOTTED = [...X_AXES, 'other_bytes'];
 const known = value => value !== null && value !== undefined;
 const percent = share => known(share) ? `${Math.round(100 * share)} %` : '–';
+const counted = (count, noun) => `${number(count, 9)} ${noun}${count === 1 ? '' : 's'}`;
 const nameOf = key => key === 'round' ? 'rounds' : key === 'time_s' ? 'time' : key.replaceAll('_', ' ');
 
 function number(value, digits = 4) {
@@ -25,6 +26,18 @@ function quantity(value, unit) {
   return `${number(value / 1000 ** power)} ${['', 'k', 'M', 'G', 'T', 'P', 'E'][power]}${unit}`.trim();
 }
 
+// Whole percentages that add up, by the rule of Percentages.java. `shares` has pairs of a name and a share or null.
+function percentages(shares) {
+  const parts = shares.map(([name, share]) => ({ name, share, whole: Math.floor(100 * share) }));
+  const given = parts.filter(({ share }) => known(share)), rest = part => 100 * part.share - part.whole;
+  given.toSorted((a, b) => rest(b) - rest(a) || (a.name < b.name ? -1 : 1))
+      .slice(0, Math.round(given.reduce((sum, part) => sum + rest(part), 0))).forEach(part => part.whole++);
+  return parts.map(({ share, whole }) => known(share) ? `${whole} %` : '–');
+}
+
+// As in the terminal: a worker's number, with the name of its site or machine.
+const withName = (worker, name) => worker + (name ? ` (${name})` : '');
+
 function duration(seconds) {
   if (seconds === null || seconds === undefined) return '–';
   if (seconds < 100) return `${seconds.toFixed(1)} s`;
@@ -34,7 +47,7 @@ function duration(seconds) {
 }
 
 function stops({ criterion, at }) {
-  const value = { gap: () => `gap ${number(at, 3)}`, rounds: () => `${number(at, 9)} rounds`, seconds: () => duration(at) }[criterion];
+  const value = { gap: () => `gap ${number(at, 3)}`, rounds: () => counted(at, 'round'), seconds: () => duration(at) }[criterion];
   return value ? value() : quantity(at, 'bit') + { 'up-bits': ' up', 'down-bits': ' down', 'total-bits': '' }[criterion];
 }
 
@@ -59,7 +72,7 @@ function loopTiles(run) {
     ['step', over('step', position), value => number(value, 9)],
     ['epoch', over('epoch', position), value => value.toFixed(2)],
     ['time left', run.active && left.length ? least(left) : null, duration],
-    ['training loss', over('train_loss', mean), number],
+    ['training loss', run.loops.train_loss ?? over('train_loss', mean), number],
     ['validation loss', run.validation_loss ?? over('validation_loss', mean), number],
     ['evaluated loss', run.loops.evaluated_loss, number],
     ['samples a second', over('samples_per_s', sum), value => quantity(value, '')],
@@ -78,7 +91,7 @@ function gpuColumn(header, rows) {
   return ({ gpus }) => isShown ? [element('td', {}, ...(gpus.length ? gpus.map(line) : ['–']))] : [];
 }
 
-function workers({ findings, workers }, names) {
+function workers({ findings, workers, paused = [] }, names) {
   byId('findings').replaceChildren(...findings.map(text => element('p', { class: 'finding' }, text)));
   const cell = (text, slow) => slow ? element('td', { class: 'slow' }, `slow: ${text}`) : element('td', {}, text);
   const measure = (value, scale, unit) => known(value) ? `${number(scale * value, 3)} ${unit}` : '–';
@@ -88,14 +101,17 @@ function workers({ findings, workers }, names) {
     return bar;
   };
   const gpus = gpuColumn('workers-gpu', state.job ? [] : workers); // A job has them in its table of machines.
-  byId('workers').replaceChildren(...workers.map(worker => element('tr', {},
-      cell(worker.worker + (names[worker.worker] ? ` (${names[worker.worker]})` : '')),
-      cell(number(worker.step, 9) + (known(worker.step_share) && !state.job ? `, takes ${percent(worker.step_share)}` : '')),
-      cell(`${number(worker.step_s, 3)} s`, worker.slow),
+  const shares = percentages(workers.map(each => [names[each.worker] ?? String(each.worker), each.step_share]));
+  const rate = megabits => known(megabits) ? quantity(Number((1e6 * megabits).toPrecision(3)), 'bit/s') : '–';
+  byId('workers').replaceChildren(...workers.map((worker, k) => element('tr', {},
+      cell(withName(worker.worker, names[worker.worker])),
+      cell(number(worker.step, 9) + (paused.includes(worker.worker) ? ' (paused)' : '')
+          + (known(worker.step_share) && !state.job ? `, takes ${shares[k]}` : '')),
+      cell(measure(worker.step_s, 1, 's'), worker.slow),
       cell(element('div', { class: 'bar' },
           part('train', worker.train_share), part('link', worker.link_wait_share), part('peers', worker.peer_wait_share))),
       cell(percent(worker.train_share)), cell(percent(worker.link_busy_share), worker.slow_link),
-      cell(measure(worker.sent_mbit_per_s, 1, 'Mbit/s')), cell(measure(worker.round_trip_s, 1000, 'ms')), ...gpus(worker))));
+      cell(rate(worker.sent_mbit_per_s)), cell(measure(worker.round_trip_s, 1000, 'ms')), ...gpus(worker))));
 }
 
 // The nodes that have come, and those of them that are lost.
@@ -224,14 +240,14 @@ function topology(run) {
     const host = state.all.members.find(({ address }) => address in run.hosts && run.hosts[address][0] <= i && i <= run.hosts[address][1]);
     const where = host && memberName(host, run);
     const words = { live: 'is live', late: 'has not answered the newest round', dead: 'is lost' };
-    byId('picked').textContent = `${noun.slice(0, -1)} ${i} ${run.vacant.includes(i) ? 'has not come' : words[run.states[i]]}${where ? `, at ${where}` : ''}`
+    byId('picked').textContent = `${noun.slice(0, -1)} ${i} ${run.vacant.includes(i) ? 'has no machine' : words[run.states[i]]}${where ? `, at ${where}` : ''}`
         + (near.length ? `; neighbours ${near.sort((a, b) => a - b).join(', ')}` : '') + '.';
   }
 }
 
 function events(run) {
   byId('events').replaceChildren(...run.events.map(event => {
-    const who = event.node === run.n ? (run.gossip ? 'coordinator' : 'server') : `${run.gossip ? 'peer' : 'worker'} ${event.node}`;
+    const who = event.node === run.n ? (run.gossip ? 'coordinator' : 'server') : `${run.gossip ? 'peer' : 'worker'} ${withName(event.node, event.name)}`;
     const where = (event.count > 1 ? ` ×${event.count}, newest:` : '') + (event.node >= 0 ? ` ${who}` : '') + (event.round >= 0 ? ` round ${event.round}` : '');
     return element('li', {}, element('time', {}, duration(event.time)),
         element('span', {}, element('b', {}, event.kind), `${where}${event.detail ? ': ' + event.detail : ''}`));
@@ -261,19 +277,20 @@ function members(list, run) {
   }));
 }
 
-// The name of the machine that serves this page. Another machine than the leader is known only by its workers.
-function ownName({ status, run }) {
+// The name of the machine that serves this page. The leader tells equal names apart, and its names are known by their workers.
+function ownName({ status, run, machine }) {
   const { role, address } = state.all.node, [worker] = run?.hosts?.[address] ?? [];
-  return role === 'server' ? status.leader?.name : status.machines.find(machine => machine.workers.includes(worker))?.name;
+  return (role === 'server' ? status.leader : status.machines.find(each => each.workers.includes(worker)))?.name ?? machine;
 }
 
 function machines(list) {
   const cell = text => element('td', {}, text || '–'), gpus = gpuColumn('machines-gpu', list);
-  byId('machines').replaceChildren(...list.map(machine => element('tr', {},
+  const shares = percentages(list.map(machine => [machine.site ?? machine.name, machine.step_share]));
+  byId('machines').replaceChildren(...list.map((machine, k) => element('tr', {},
       cell(machine.name + (machine.site && machine.site !== machine.name ? ` (${machine.site})` : '')),
       element('td', ['lost', 'refused'].includes(machine.state) ? { class: 'bad' } : {},
         machine.cause ? `${machine.state}: ${machine.cause}` : machine.state),
-      cell(number(machine.loss)), cell(quantity(machine.memory_bytes, 'B')), ...gpus(machine), cell(percent(machine.step_share)),
+      cell(number(machine.loss)), cell(quantity(machine.memory_bytes, 'B')), ...gpus(machine), cell(shares[k]),
       cell(machine.role), cell(machine.workers.join(', ')), cell(machine.address))));
 }
 

@@ -86,7 +86,7 @@ class AbsentNodesTest {
 
         Cli ran = train("simulate", SERVER, gone, "stop={ rounds = 200 }", "workers-min=2");
 
-        assertThat(ran.err()).contains("were missing at the end").doesNotContain("Restart missing");
+        assertThat(ran.err()).contains("was missing at the end").doesNotContain("Restart missing");
     }
 
     @Test
@@ -95,8 +95,10 @@ class AbsentNodesTest {
 
         List<String> log = Files.readAllLines(directory.resolve("run").resolve("log.txt"));
         assertThat(log).anyMatch(line -> line.endsWith("worker 1 has not come yet"));
-        long listed = log.stream().filter(line -> line.contains(", node ")).count();
-        assertThat(log.get(log.size() - 1)).endsWith(listed == 0 ? "ended: rounds" : "; " + listed + " incidents");
+        long listed = log.stream().filter(line -> line.contains(" (round ")).count();
+        assertThat(log.getLast())
+                .contains("ended: stopped by rounds")
+                .containsPattern(listed == 0 ? "in all$" : "; " + listed + " incidents?$");
     }
 
     @Test
@@ -104,14 +106,14 @@ class AbsentNodesTest {
         Cli ran = train("run", SERVER, NEVER_THERE, "stop={ rounds = 20 }", "--strict", "--json");
 
         assertThat(ran.code()).as(ran.err()).isEqualTo(1);
-        assertThat(ran.err()).contains("warning: 1 of 3 workers were missing at the end: worker 1 since round ");
+        assertThat(ran.err()).contains("warning: 1 of 3 workers was missing at the end: worker 1 since round ");
         assertThat(new ObjectMapper().readTree(ran.out()).get("warnings").findValues("node"))
                 .hasSize(1);
     }
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            worker-1                          | Slices were lost with their residuals: slice 1 in round
+            worker-1                          | Slices were lost with their unsent updates: slice 1 in round
             server worker-0 worker-1 worker-2 | The run went back, and lost any later rounds: to the checkpoint of round
             """)
     void soIsWorkThatAFailureHasCost(String nodes, String sentence) throws IOException {

@@ -254,7 +254,7 @@ class JoinRecoveryTest {
         assertThat(runs().get(0).resolve("log.txt"))
                 .content()
                 .contains("worker 3 has not come yet")
-                .doesNotContain("worker lost");
+                .doesNotContain("worker 3 is out of the run");
     }
 
     @Test

@@ -40,7 +40,8 @@ class StoredTextTest {
             assertThat(StoredText.warning(each.getKey())).isEqualTo(each.getValue());
             assertThat(Records.decode(RunEvent.class, Records.encode(RunEvent.class, each.getValue()))
                             .text())
-                    .isEqualTo(each.getKey());
+                    .isEqualTo(each.getValue().text());
+            assertThat(StoredText.warning(each.getValue().text())).isEqualTo(each.getValue());
         }
         RunEvent first = new RunEvent.Batches(false, 4, 4);
         assertThat(StoredText.warning(first.text())).isEqualTo(first);

@@ -31,7 +31,7 @@ class MemberRangeTest {
             2-4  | seed=1                   | it must be a number such as 3, or a range such as 2..8
             0..4 | seed=1                   | it must be at least 1
             4..2 | seed=1                   | the smaller number first
-            2..8 | seed=1                   | needs a worker for each member, but the experiment has workers = 4
+            2..8 | seed=1                   | needs a worker for each machine, but the experiment has workers = 4
             2..4 | slices=4                 | give the others 0 in slice-shares
             2..4 | participation.quorum=0.6 | would not let 2 of 4 workers train; it must be at most 0.5
             2..4 | method.type=d-psgd       | needs a method with a server

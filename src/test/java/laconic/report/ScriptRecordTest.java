@@ -67,7 +67,7 @@ class ScriptRecordTest {
 
         assertThat(file("experiment.conf")).isEqualTo(trial.experiment().text() + newest);
         assertThat(file("log.txt"))
-                .contains("round 7: Laconic has chosen all", "round 7: Laconic has chosen <1/10> for $1");
+                .contains("  Laconic has chosen all", "  Laconic has chosen <1/10> for $1");
         assertThat(file("report.html"))
                 .contains(">Laconic has chosen &lt;1/10&gt; for $1</p>")
                 .doesNotContain("chosen all");

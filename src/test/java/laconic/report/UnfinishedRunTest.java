@@ -62,7 +62,7 @@ class UnfinishedRunTest {
                 .containsEntry("round", 20)
                 .containsEntry("last_row_round", 0)
                 .containsEntry("loss", null);
-        assertThat(Files.readString(directory.resolve("log.txt"))).contains("10.000 s, ended: interrupted");
+        assertThat(Files.readString(directory.resolve("log.txt"))).contains("  the run was stopped; 10 s in all");
         assertThat(Files.readString(directory.resolve("report.html"))).contains(" · interrupted · ");
     }
 
@@ -101,6 +101,6 @@ class UnfinishedRunTest {
     void nobodyHasTrainedInPlaceOfAWorkerWhoseStepsAreLost() {
         assertThat(Warning.absentOfDealt(trial, List.of(new Report.Absent(1, 40)), 3, false)
                         .text())
-                .isEqualTo("1 of 3 workers were missing at the end: worker 1 since round 40.");
+                .isEqualTo("1 of 3 workers was missing at the end: worker 1 since round 40.");
     }
 }

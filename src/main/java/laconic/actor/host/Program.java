@@ -13,6 +13,7 @@ import java.util.SortedMap;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 import laconic.actor.rules.Seating;
+import laconic.network.routing.MemberNames;
 import laconic.node.Durable;
 import laconic.node.Node;
 import laconic.node.NodeFactory;
@@ -110,6 +111,21 @@ public record Program(
         /** For a server: a report of its run, corrected by what only this process knows. */
         default Report corrected(Report report) {
             return report;
+        }
+
+        /** For a server: a report with the names that the run gives its machines, and with their removals. */
+        default Report named(Report report) {
+            return report;
+        }
+
+        /** For a server: a member, given as host:port, as the user reads it. */
+        default String nameOf(String member) {
+            return MemberNames.readable(member);
+        }
+
+        /** For a server: whether the owner has removed the machine of a member, given as host:port. */
+        default boolean isRemoved(String member) {
+            return false;
         }
 
         /** For a server: the client in its own process. By default no client is registered there. */

@@ -11,6 +11,7 @@ import java.time.Instant;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -202,7 +203,7 @@ public final class ClusterMember {
             Duration waited = Duration.ofNanos(System.nanoTime() - began);
             Duration most = known ? limit.multipliedBy(KNOWN_TIMEOUT_FACTOR) : limit;
             if (leaving || waited.compareTo(most) >= 0) {
-                throw ClusterException.notFinished("no cluster let this member in within " + most.toSeconds() + " s; "
+                throw ClusterException.notFinished("no cluster let this machine in within " + most.toSeconds() + " s; "
                         + membership.obstacles(true).stream().map(Finding::text).collect(Collectors.joining("; ")));
             }
             if (!removed) {
@@ -222,10 +223,15 @@ public final class ClusterMember {
 
     /** Ends a sentence about this member with the address of its page; empty if it serves none. */
     public String pageRemark() {
+        return pageAddress().map(address -> "; its page is at " + address).orElse("");
+    }
+
+    /** Empty if this member serves no page. */
+    public Optional<String> pageAddress() {
         String bound = config.metrics().host();
         String own = config.endpoint() == null ? config.host() : ThisHost.name();
         String host = bound.equals("0.0.0.0") ? own : bound;
-        return server == null ? "" : "; its page is at http://" + host + ":" + server.port() + assembler.pageKey().path();
+        return Optional.ofNullable(server).map(it -> "http://" + host + ":" + it.port() + assembler.pageKey().path());
     }
 
     private synchronized void enter() throws ClusterException {
@@ -360,8 +366,8 @@ public final class ClusterMember {
             LOG.warn(
                     "{}; joining again. Any workers and scripts here have ended, and start anew",
                     membership.strayed()
-                            ? "the server's cluster has gone on without this member"
-                            : "the other members have removed this one");
+                            ? "the server's cluster has gone on without this machine"
+                            : "the other machines have given this one up");
             try {
                 enter();
             } catch (ClusterException e) {
@@ -378,9 +384,9 @@ public final class ClusterMember {
     }
 
     private void fail(int code, String reason) {
-        LOG.error("this member ends: {}", reason);
+        LOG.error("this machine ends: {}", reason);
         leaving = true;
-        failure = new ClusterException(code, "this member ends: " + reason);
+        failure = new ClusterException(code, "this machine ends: " + reason);
     }
 
     private synchronized void close() {

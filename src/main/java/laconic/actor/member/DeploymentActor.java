@@ -44,6 +44,7 @@ import laconic.network.frame.FrameCodec;
 import laconic.network.frame.FrameVersions;
 import laconic.network.frame.NodeKeys;
 import laconic.network.routing.MemberNames;
+import laconic.node.event.Count;
 import laconic.report.metrics.LiveRun;
 
 /**
@@ -293,12 +294,23 @@ final class DeploymentActor extends AbstractBehavior<Commands.Deployment>
 
     /** The hub must still run while the newest model is fetched, so the {@link RunActor} stops this actor. */
     private Behavior<Commands.Deployment> onHubState(HubState state) {
+        plan.live().lacksNodes(state.lacksNodes);
         String reason = memberWait.update(
                 state.lacksNodes ? placement.missing() : null, System.nanoTime(), ZonedDateTime.now());
         if (reason != null) {
             plan.actor().tell(new RunActor.Stalled(reason));
         }
         return this;
+    }
+
+    @Override
+    public String nameOf(String member) {
+        return server.assembler().nameOf(member);
+    }
+
+    @Override
+    public boolean isRemoved(String member) {
+        return server.assembler().isRemoved(member);
     }
 
     @Override
@@ -393,7 +405,7 @@ final class DeploymentActor extends AbstractBehavior<Commands.Deployment>
         hub.tell(new NodeActor.Begin());
         begun = true;
         int hosts = placement.hosts().size();
-        notice("the run has begun on " + hosts + (hosts == 1 ? " member" : " members"));
+        notice("the run has begun on " + Count.of(hosts, "machine"));
         plan.actor().tell(RunActor.Event.BEGUN);
     }
 

@@ -55,8 +55,8 @@ final class JoinDiagnosis {
     static Finding unreachable(ClusterEvent.CurrentClusterState state) {
         String silent = state.getUnreachable().stream().map(Addresses::hostPort).collect(Collectors.joining(", "));
         return new Finding(
-                "the cluster knows this member, and lets it in when all others have heard of it, which after a restart takes a while; unreachable: "
-                        + (silent.isEmpty() ? "none" : silent),
+                "the other machines have not all accepted this one yet"
+                        + (silent.isEmpty() ? "" : "; no answer comes from " + silent),
                 !silent.isEmpty());
     }
 
@@ -85,7 +85,7 @@ final class JoinDiagnosis {
                 ? Finding.fault(seed + " listens, but no answer arrives: the server probably cannot connect back to "
                         + own + ", as behind a router (NAT) or a firewall. With --invite in place of --server, only the"
                         + " first machine needs an open port")
-                : Finding.waiting(seed + " listens, and has not let this member in yet");
+                : Finding.waiting(seed + " listens, and has not let this machine in yet");
     }
 
     private static String notOwn(InetSocketAddress server) {

@@ -434,7 +434,7 @@ final class MemberActor extends AbstractBehavior<Commands.Member>
     public void hold(long session, ActorRef<Commands.Deployment> deployment, Hosted hosted) {
         hosted.program.factory().releaseResources();
         LOG.info(
-                "the run's server has stopped, or cannot be reached; this member keeps {} for {} s",
+                "the run's server has stopped, or cannot be reached; this machine keeps {} for {} s",
                 Roster.workers(hosted.slots()),
                 serverTimeout.toSeconds());
         getContext().scheduleOnce(serverTimeout, self, new Forget(session, deployment));

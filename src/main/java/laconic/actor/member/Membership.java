@@ -62,7 +62,7 @@ final class Membership {
 
     static final Control.Dismiss MISSED_END = new Control.Dismiss(
             ClusterException.NOT_FINISHED,
-            "this member has missed the end of the run; the first machine has the run's exit code");
+            "this machine has missed the end of the run; the first machine has the run's exit code");
 
     private static final long POLL_NANOS = 50_000_000L;
     private static final int POLLS_PER_RETRY = 20;
@@ -262,12 +262,12 @@ final class Membership {
     /** Probable reasons why this member has not joined. {@code isLast} is whether it gives up now. */
     List<Finding> obstacles(boolean isLast) {
         if (remembers() && !isKnown() && seeds.equals(List.of(config.host() + ":" + config.port()))) {
-            return List.of(Finding.waiting("this server looks for its former members before it begins a cluster"));
+            return List.of(Finding.waiting("this server looks for the machines that it had before"));
         }
         if (config.endpoint() != null && !isKnown()) {
             return List.of(Finding.waiting(
                     config.endpoint().isConnected(seeds.get(0))
-                            ? "the server has not let this member in yet"
+                            ? "the server has not let this machine in yet"
                             : "the first machine does not answer"));
         }
         String own = Addresses.hostPort(cluster.selfAddress());

@@ -306,6 +306,9 @@ final class PersistentRun implements NodeActor.StateStore {
         RunLog.LoggedReports history = log.history();
         try {
             long earlier = history.logged().size() - history.sinceOpen();
+            if (hasOutput && earlier > 0) {
+                forwarded.accept(new Report.Script(0, 0, new RunEvent.Replay(true)));
+            }
             for (RunLog.LogRecord one : history.logged()) {
                 boolean isEarlier = earlier-- > 0;
                 Report report = one.done() <= round
@@ -315,6 +318,9 @@ final class PersistentRun implements NodeActor.StateStore {
                 boolean output = report instanceof Report.Script script && script.event() instanceof RunEvent.Output;
                 if (report != null && !(output && isEarlier && hasOutput)) {
                     forwarded.accept(report);
+                }
+                if (hasOutput && earlier == 0) {
+                    forwarded.accept(new Report.Script(0, 0, new RunEvent.Replay(false)));
                 }
             }
         } catch (DecodeException e) {

@@ -332,7 +332,7 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
         Consumer<Report> watched = watching;
         UnaryOperator<Report> corrected = run.isLonger() ? new PlannedReturn(null) : host.assembler()::corrected;
         return reported -> {
-            Report report = corrected.apply(reported);
+            Report report = host.assembler().named(corrected.apply(reported));
             if (report instanceof Report.Checkpointed) {
                 hasTraining[0] = true;
                 host.metrics().checkpointedByWorker();

@@ -183,8 +183,8 @@ final class ServerWatch extends AbstractBehavior<ServerWatch.Command> {
     /** @param servers empty if the member has found its cluster by discovery, and has seen no server yet */
     static String absence(Collection<String> servers) {
         return servers.isEmpty()
-                ? "the cluster has no server yet: this member waits for one to join"
-                : "no server answers: this member retries at " + String.join(", ", servers)
+                ? "the cluster has no server yet: this machine waits for one to join"
+                : "no server answers: this machine retries at " + String.join(", ", servers)
                         + ". Its workers wait; they restart if the run goes on without them";
     }
 

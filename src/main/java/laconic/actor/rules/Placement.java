@@ -13,7 +13,7 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 import laconic.network.ClusterException;
 import laconic.network.frame.FrameVersions;
-import laconic.network.routing.MemberNames;
+import laconic.node.event.Count;
 
 /**
  * The state machine by which a server places a run's nodes on cluster members, and moves them when a member is lost. {@link Hosting} is the
@@ -184,7 +184,7 @@ public final class Placement<M, N> {
         if (lackedNanos >= terms.timeout().toNanos()) {
             end(
                     ClusterException.NOT_FINISHED,
-                    "only " + here + " of " + terms.least() + " members have come within "
+                    "only " + here + " of " + Count.of(terms.least(), "machine") + " came within "
                             + terms.timeout().toSeconds() + " s");
         }
     }
@@ -267,7 +267,7 @@ public final class Placement<M, N> {
             place();
         } else {
             roster.adopt(terms.n(), recalling.tasks, Math.max(1, terms.most()));
-            enter(Phase.HOSTING, SETUP_TIMEOUT, "the members did not get ready in time");
+            enter(Phase.HOSTING, SETUP_TIMEOUT, "the machines did not get ready in time");
             if (terms.survives()) { // Slots that a free member can host do not miss a round.
                 hostUnhosted();
             }
@@ -279,7 +279,7 @@ public final class Placement<M, N> {
         int here = roster.reachableMembers().size();
         int busy = roster.presentMembers() - here;
         if (here >= terms.least()) {
-            enter(Phase.HOSTING, SETUP_TIMEOUT, "the members did not get ready in time");
+            enter(Phase.HOSTING, SETUP_TIMEOUT, "the machines did not get ready in time");
             int most = terms.members() == 0 ? terms.n() : Math.max(terms.members(), terms.most());
             List<Roster.Task<M>> inOrder = roster.place(terms.n(), most, terms.grows());
             if (terms.resumes() && effects.seating() != Seating.ANY) {
@@ -326,7 +326,7 @@ public final class Placement<M, N> {
         nodes.putAll(there);
         narrow(member, theirs);
         if (phase == Phase.RUNNING) {
-            effects.notice(MemberNames.readable(name.apply(member)) + " runs " + Roster.workers(there.keySet())
+            effects.notice(effects.nameOf(name.apply(member)) + " runs " + Roster.workers(there.keySet())
                     + (again || !terms.grows() ? " again" : ""));
             effects.connect(there);
             table++;
@@ -350,13 +350,13 @@ public final class Placement<M, N> {
         FrameVersions all = wires.and(theirs);
         if (all.newest() < wires.newest()) {
             effects.notice("the run speaks wire version " + all.newest() + ", the newest of "
-                    + MemberNames.readable(name.apply(member)));
+                    + effects.nameOf(name.apply(member)));
         }
         wires = all;
     }
 
     private void beginAll() {
-        enter(Phase.BEGINNING, SETUP_TIMEOUT, "the members did not begin in time");
+        enter(Phase.BEGINNING, SETUP_TIMEOUT, "the machines did not begin in time");
         wires = wires.after(wires.newest());
         table++;
         effects.connect(nodes);
@@ -392,7 +392,7 @@ public final class Placement<M, N> {
             return;
         }
         open.remove(member);
-        String reason = MemberNames.readable(name.apply(member)) + " declined: " + why;
+        String reason = effects.nameOf(name.apply(member)) + " declined: " + why;
         if (phase != Phase.RUNNING && recalling.slots() == 0) {
             end(ClusterException.BAD_INPUT, reason);
             return;
@@ -427,8 +427,8 @@ public final class Placement<M, N> {
         int here = roster.reachableMembers().size();
         return (phase == Phase.RECALLING || phase == Phase.WAITING) && here < terms.least()
                 ? (terms.least() == 1
-                        ? "a member"
-                        : (terms.least() - here) + " more of its " + terms.least() + " members")
+                        ? "a machine"
+                        : (terms.least() - here) + " more of its " + terms.least() + " machines")
                 : null;
     }
 
@@ -486,8 +486,10 @@ public final class Placement<M, N> {
             open.remove(task.member());
             processes.remove(task.member());
             formerHosts.onLost(name.apply(task.member()), task.slots());
-            String reason = MemberNames.readable(name.apply(task.member())) + ", which ran "
-                    + Roster.workers(task.slots()) + (effects.hasLeft(task.member()) ? ", has left" : ", was lost");
+            String member = name.apply(task.member());
+            String fate = effects.hasLeft(task.member()) ? "has left" : "was lost";
+            String reason = effects.nameOf(member) + ", which ran " + Roster.workers(task.slots()) + ", "
+                    + (effects.isRemoved(member) ? "was removed" : fate);
             if (phase != Phase.HOSTING && !terms.survives()) {
                 end(ClusterException.NOT_FINISHED, reason);
                 return;

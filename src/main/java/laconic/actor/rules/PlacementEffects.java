@@ -2,6 +2,7 @@ package laconic.actor.rules;
 
 import java.util.BitSet;
 import java.util.Map;
+import laconic.network.routing.MemberNames;
 
 /** The actions that a {@link Placement} triggers. */
 public interface PlacementEffects<M, N> {
@@ -18,6 +19,16 @@ public interface PlacementEffects<M, N> {
     /** Whether a member that is gone has left in order. */
     default boolean hasLeft(M member) {
         return false;
+    }
+
+    /** Whether the owner has removed the machine of a member, given as host:port. */
+    default boolean isRemoved(String member) {
+        return false;
+    }
+
+    /** A member, given as host:port, as the user reads it. */
+    default String nameOf(String member) {
+        return MemberNames.readable(member);
     }
 
     default Seating seating() {

@@ -4,7 +4,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
-import laconic.network.routing.MemberNames;
+import laconic.node.event.Count;
 
 /**
  * The members beyond the limit of a cluster for one run, and their refusal.
@@ -39,8 +39,7 @@ final class SurplusMembers<M> {
 
     void refuseAll() {
         for (M member : surplus) {
-            effects.notice(MemberNames.readable(name.apply(member)) + " is refused: the run has its " + most
-                    + (most == 1 ? " member" : " members"));
+            effects.notice(effects.nameOf(name.apply(member)) + " is refused: the run has its " + Count.of(most, "machine"));
             roster.decline(member);
             refused.add(member);
             refuse(member);

@@ -28,7 +28,7 @@ final class JoinPlace {
             names = "--name",
             paramLabel = "NAME",
             description =
-                    "This machine's identity, if several members on one computer share LACONIC_STATE; by default the host's name.")
+                    "This machine's identity, if several commands on one computer share LACONIC_STATE; by default the host's name.")
     private String name;
 
     @Option(

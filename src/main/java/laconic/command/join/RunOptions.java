@@ -11,11 +11,13 @@ import java.util.stream.Stream;
 import laconic.experiment.BadInputException;
 import laconic.job.resume.JoinState;
 import laconic.job.status.Contact;
+import laconic.job.status.JobPage;
 import laconic.job.training.RunFolder;
 import laconic.network.ClusterException;
 import laconic.network.auth.Invitation;
 import laconic.network.auth.Token;
 import laconic.network.call.Caller;
+import laconic.report.terminal.RemoteProgress;
 import laconic.store.CheckedFile;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -87,7 +89,7 @@ final class RunOptions {
     private static Caller ofFolder(Optional<String> ofVariable) throws ClusterException, IOException {
         Optional<Token> named = ofVariable.isPresent() ? Optional.of(Token.parse(ofVariable.get())) : Optional.empty();
         List<Caller> callers = new ArrayList<>();
-        for (Contact contact : Contact.of(Path.of("").toAbsolutePath())) {
+        for (Contact contact : Contact.nearest(Path.of("").toAbsolutePath())) {
             Caller caller = of(contact);
             if (named.map(each -> each.serverName().equals(caller.token().serverName()))
                     .orElse(true)) {
@@ -108,6 +110,16 @@ final class RunOptions {
                 .orElseThrow(RunOptions::noRun);
     }
 
+    /** The address of the run's live page, if a laconic join of that run was typed in this folder. */
+    static Optional<String> page(Caller caller) throws ClusterException, IOException {
+        for (Contact contact : Contact.nearest(Path.of("").toAbsolutePath())) {
+            if (Token.parse(contact.token()).serverName().equals(caller.token().serverName())) {
+                return contact.findPage();
+            }
+        }
+        return Optional.empty();
+    }
+
     private static Caller of(Contact contact) throws ClusterException {
         Caller caller = contact.invitation() != null && Files.exists(Path.of(contact.invitation()))
                 ? ofFile(Path.of(contact.invitation()), contact.run())
@@ -119,12 +131,27 @@ final class RunOptions {
         return new BadInputException(
                 "no laconic join with a token or an invitation is running in this folder; name a run with --token TOKEN,"
                         + " --invitation FILE or --leaders HOST:PORT,..."
-                        + lastLog().map(log -> "; the last log here is " + log).orElse(""));
+                        + lastLog().map(RunOptions::describe).orElse(""));
+    }
+
+    /** The last line says how the run has ended. */
+    private static String describe(Path log) {
+        List<String> lines = JobPage.endOfLog(log.toAbsolutePath().getParent());
+        return "; the last log here is " + log
+                + (lines.isEmpty() ? "" : ", which ends with: " + RemoteProgress.printable(lines.getLast()));
+    }
+
+    private static Stream<Path> entriesOf(Path folder) {
+        return Stream.ofNullable(folder.toAbsolutePath().toFile().list())
+                .flatMap(Stream::of)
+                .map(folder::resolve);
     }
 
     private static Optional<Path> lastLog() {
-        String[] runs = Optional.ofNullable(RunFolder.RUNS.toFile().list()).orElse(new String[0]);
-        return Stream.concat(Stream.of(Path.of("")), Stream.of(runs).map(RunFolder.RUNS::resolve))
+        Path here = Path.of("");
+        return Stream.of(Stream.of(here), entriesOf(here), entriesOf(RunFolder.RUNS))
+                .flatMap(directories -> directories)
+                .filter(directory -> Files.exists(directory.resolve("experiment.conf")))
                 .map(directory -> directory.resolve("log.txt"))
                 .filter(Files::exists)
                 .max(Comparator.comparingLong(log -> log.toFile().lastModified()));

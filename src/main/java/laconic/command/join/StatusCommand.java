@@ -6,6 +6,7 @@ import laconic.job.status.LeaderSearch;
 import laconic.job.status.RunStatus;
 import laconic.job.status.StatusText;
 import laconic.network.ClusterException;
+import laconic.network.call.Caller;
 import laconic.process.ExitCodes;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -23,11 +24,12 @@ public final class StatusCommand extends Subcommand {
 
     @Override
     public Integer call() throws ClusterException, IOException, InterruptedException {
-        RunStatus status = new LeaderSearch(options.caller()).status();
+        Caller caller = options.caller();
+        RunStatus status = new LeaderSearch(caller).status();
         if (json) {
             out().println(status.json());
         } else {
-            StatusText.lines(status).forEach(out()::println);
+            StatusText.lines(status, RunOptions.page(caller)).forEach(out()::println);
         }
         return ExitCodes.DONE;
     }

@@ -32,7 +32,7 @@ final class Screen {
             "the run would wait if this machine were gone",
             "starting the script and waiting for its first answer",
             "waiting for \\d+ members, ",
-            "the run has begun on \\d+ members",
+            "the run has begun on \\d+ machines?",
             "the last checkpoint stays for "));
 
     /** The beginnings of the lines on the fault that {@code --link} stands for. */

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import laconic.node.event.Count;
 
 /**
  * A text file that assigns data rows to workers. Each worker has a line with its row numbers, from 0, in the order in which it holds them.
@@ -42,7 +43,7 @@ public final class SplitFile {
             throw new DataException(file + " cannot be read; it must be a text file with a line for each worker");
         }
         if (lines.size() != workers) {
-            throw new DataException(file + " has " + lines.size() + " lines for " + workers + " workers");
+            throw new DataException(file + " has " + Count.of(lines.size(), "line") + " for " + Count.of(workers, "worker"));
         }
         int[] owners = new int[count];
         List<int[]> rows = new ArrayList<>();

@@ -9,6 +9,7 @@ import laconic.experiment.Experiment;
 import laconic.experiment.MethodKeys;
 import laconic.method.StepSize;
 import laconic.node.Stop;
+import laconic.node.event.Count;
 
 /** Checks which settings may change when a run is resumed: stop criteria, retention, and the step sizes of future rounds. */
 public final class ResumeRules {
@@ -41,8 +42,8 @@ public final class ResumeRules {
         }
         Stop stop = after.stop();
         if (stop.rounds() <= done) {
-            throw new BadInputException("stop.rounds = " + stop.rounds() + ": the run has done " + done
-                    + " rounds; --set stop.rounds=… gives it more");
+            throw new BadInputException("stop.rounds = " + stop.rounds() + ": the run has done "
+                    + Count.of(done, "round") + "; --set stop.rounds=… gives it more");
         }
         String criterion = "stop." + ended.replaceFirst(" .*", "");
         if (old.containsKey(criterion) && !keys.contains(criterion)) {

@@ -19,6 +19,7 @@ import laconic.experiment.Settings;
 import laconic.method.GossipMethod;
 import laconic.method.Method;
 import laconic.method.ServerMethod;
+import laconic.node.event.Count;
 import laconic.objective.Problem;
 import laconic.replica.Stream;
 import laconic.script.process.ScriptModel;
@@ -38,7 +39,7 @@ final class TrialNotes {
                 + (script ? experiment.script().getFileName() : experiment.problemName()) + ", "
                 + (experiment.workersMin() < n ? experiment.workersMin() + " to " : "") + n
                 + (experiment.gossips() ? " peer" : " worker") + (n == 1 ? ", " : "s, ")
-                + (script ? dimension + " parameters" : "d = " + dimension) + ", seed " + experiment.seed();
+                + (script ? Count.of(dimension, "parameter") : "d = " + dimension) + ", seed " + experiment.seed();
     }
 
     /** As {@link Trial#notes}. */
@@ -69,7 +70,7 @@ final class TrialNotes {
         }
         script.ifPresent(it -> notes.add("script = " + it.processes().describeResources()));
         if (RangeRules.applies(experiment, problem.dimension())) {
-            notes.add("range = " + experiment.range() + " (coordinates that are compressed at a time)");
+            notes.add("range = " + experiment.range() + " (the model is compressed in pieces of so many parameters)");
         }
         Optional.ofNullable(RangeRules.note(experiment, problem.dimension())).ifPresent(notes::add);
         workload.memory().ifPresent(it -> notes.add("memory = " + (isAlone ? it.inOneJvm() : it.onCluster())));

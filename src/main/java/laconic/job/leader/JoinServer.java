@@ -42,6 +42,8 @@ final class JoinServer extends ClusterProgram {
     private final PlannedReturn lastStop;
     private final OptionalInt remainingMembers;
     private final LongSupplier announcements;
+    private final Attendance attendance;
+    private final Story story;
 
     /** Present in a run with a token and chosen shares. */
     private final Optional<ServingMachines> machines;
@@ -58,7 +60,9 @@ final class JoinServer extends ClusterProgram {
             Consumer<Term.Event> term,
             Votes votes,
             OptionalInt remainingMembers,
-            LongSupplier announcements)
+            LongSupplier announcements,
+            Attendance attendance,
+            Story story)
             throws IOException {
         super(false, network.members().isPersistent(), null, network.members().endpoint());
         this.setup = setup;
@@ -67,6 +71,8 @@ final class JoinServer extends ClusterProgram {
         this.votes = votes;
         this.remainingMembers = remainingMembers;
         this.announcements = announcements;
+        this.attendance = attendance;
+        this.story = story;
         lastStop = new PlannedReturn(record.returnsAfter());
         machines = network.seating(record.folder().resolve("machines"));
         firstMembers =
@@ -144,11 +150,32 @@ final class JoinServer extends ClusterProgram {
         if (report instanceof Report.Checkpointed written) {
             hasCheckpoint = true;
             term.accept(new Term.Checkpointed(written.round()));
+            story.onCheckpoint(written.round());
         }
         if (report instanceof Report.Finished) {
             votes.confirm();
         }
         return lastStop.apply(report);
+    }
+
+    @Override
+    public Report named(Report report) {
+        return attendance.named(report);
+    }
+
+    @Override
+    public String nameOf(String member) {
+        return attendance.nameOf(member);
+    }
+
+    @Override
+    public boolean isRemoved(String member) {
+        return attendance.isRemoved(member);
+    }
+
+    /** Adds a sentence to the run's log. */
+    void record(String sentence) {
+        story.add(sentence);
     }
 
     @Override

@@ -26,14 +26,17 @@ import laconic.job.resume.RunChoice;
 import laconic.job.resume.StoredServer;
 import laconic.job.setup.JoinMembers;
 import laconic.job.setup.JoinSetup;
+import laconic.job.status.Contact;
 import laconic.job.status.TermView;
 import laconic.job.training.Failures;
 import laconic.job.worker.JoinWorkers;
 import laconic.job.worker.LocalWorkers;
 import laconic.network.call.RunCall;
 import laconic.network.routing.ServerEndpoint;
+import laconic.node.event.WorkerNames;
 import laconic.report.Recorder;
 import laconic.report.directory.RunDirectory;
+import laconic.report.directory.WorkersCsv;
 import laconic.report.metrics.LiveRun;
 import laconic.script.message.KeptAtStop;
 import laconic.store.RunLogs;
@@ -48,6 +51,8 @@ public final class LocalServer implements ServerPort {
     private final Consumer<Term.Event> term;
     private final TermLine line;
     private final ServerAccess access;
+    private final Attendance attendance;
+    private final Story story;
 
     /** The calls that end with the term. */
     private final Calls calls;
@@ -88,6 +93,8 @@ public final class LocalServer implements ServerPort {
         lastCalls = system.calls();
         line = new TermLine(seat, term);
         this.access = access;
+        attendance = new Attendance(access);
+        story = new Story(access, attendance);
     }
 
     /** Empty unless the server runs. */
@@ -123,6 +130,11 @@ public final class LocalServer implements ServerPort {
     @Override
     public long announcements() {
         return seat.announcements().getAsLong();
+    }
+
+    @Override
+    public void record(String sentence) {
+        story.add(sentence);
     }
 
     private JoinSetup setup() {
@@ -220,23 +232,45 @@ public final class LocalServer implements ServerPort {
             line.onScripts(scripts);
             network = access.network(setup(), workers().isPresent());
             needed = remainingMembers.isPresent() ? remainingMembers : withoutRemoved(opened);
+            beginStory(opened, remainingMembers.isEmpty() && needed.isPresent());
             program = new JoinServer(
-                    setup(), network, opened.folder().record(), scripts, term, line, needed, seat.announcements());
+                    setup(),
+                    network,
+                    opened.folder().record(),
+                    scripts,
+                    term,
+                    line,
+                    needed,
+                    seat.announcements(),
+                    attendance,
+                    story);
             seat.page().ifPresent(program::showJob);
             completion = new Completion(setup(), network, scripts.besideServer(), opened, calls);
             run = Optional.of(new ServedRun(seat, opened, network.members(), scripts, program));
             ClusterMember hub = run.get().startServer();
             seat.onListening().run();
+            hub.pageAddress().ifPresent(Contact::publishPage);
             if (scripts.besideServer().isPresent()) {
                 program.assignFirstWorkers(List.of(
                         seat.workers().join().orElseThrow().member().get().name()));
-                setup().notices().accept("this machine has joined as the first member" + hub.pageRemark());
+                setup().notices().accept("this machine has joined as the first one" + hub.pageRemark());
             } else if (workers().isEmpty()) {
                 setup().notices()
                         .accept("this machine trains nothing, and relays between the others" + hub.pageRemark());
             }
             own = program.firstMembers();
         });
+    }
+
+    private void beginStory(JoinState opened, boolean withoutRemoved) throws IOException {
+        Path directory = opened.folder().path();
+        WorkersCsv before = new WorkersCsv(directory);
+        attendance.recall(worker -> before.last(worker).map(WorkerNames.Name::machine), withoutRemoved);
+        String inTerm = seat.invitation().isPresent() ? ", and leads it in term " + number : "";
+        story.begin(
+                directory,
+                setup().machine(),
+                "this machine " + (opened.isResumed() ? "continues" : "begins") + " the run" + inTerm);
     }
 
     /** A restarted run does not wait for the machines that cannot return. A run of sites needs all of them, or {@code --continue}. */
@@ -357,6 +391,7 @@ public final class LocalServer implements ServerPort {
     @Override
     public CompletableFuture<Outcome> stopRun(Ending end) {
         isEnding = true;
+        story.expectEnd();
         return lastCalls.get(() -> run.isEmpty() ? unserved() : run.get().stop(end));
     }
 
@@ -368,6 +403,7 @@ public final class LocalServer implements ServerPort {
 
     @Override
     public CompletableFuture<Void> dismissMembers(Ending why) {
+        story.expectEnd();
         return lastCalls
                 .run(() -> {
                     if (run.isPresent()) {
@@ -385,6 +421,7 @@ public final class LocalServer implements ServerPort {
     @Override
     public void abandon() {
         isAbandoned = true;
+        story.expectEnd();
         line.abandon();
         cutOff();
         seat.duty().ifPresent(duty -> lastCalls.run(() -> duty.standInForFirstRank(false)));
@@ -399,7 +436,7 @@ public final class LocalServer implements ServerPort {
     @Override
     public CompletableFuture<Void> close() {
         line.close();
-        return CompletableFuture.allOf(recorded, line.answered())
+        return CompletableFuture.allOf(recorded, line.answered(), story.close())
                 .exceptionally(failure -> null)
                 .thenCompose(written -> isAbandoned
                         ? calls.interrupt()

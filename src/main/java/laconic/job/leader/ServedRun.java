@@ -126,7 +126,7 @@ final class ServedRun {
     /** A reader of the result must learn why a worker was missing. */
     private List<String> warnings(Tokens tokens) {
         Stream<String> removals = tokens.removed().stream()
-                .map(name -> "The owner has revoked the token of " + name + " with laconic remove.");
+                .map(name -> "The owner has revoked the token of " + name + ", and so removed that machine.");
         return Stream.concat(setup.check().warnings().stream(), removals).toList();
     }
 
@@ -144,7 +144,7 @@ final class ServedRun {
             throws Exception {
         MemberRange range = setup.asked().members();
         if (range.max() > complete.workers()) {
-            setup.notices().accept("at most " + complete.workers() + " of the members get a worker or peer");
+            setup.notices().accept("at most " + complete.workers() + " of the machines get a worker or peer");
         }
         String cluster = members.seed();
         boolean isTied = !members.isPersistent();
@@ -158,7 +158,7 @@ final class ServedRun {
     }
 
     private Consumer<String> noticesOf(Training run) {
-        return notice -> setup.notices().accept(run.named(notice));
+        return notice -> setup.notices().andThen(program::record).accept(run.named(notice));
     }
 
     Optional<KeptAtStop> checkpointAll() {

@@ -1,7 +1,10 @@
 package laconic.job.leader;
 
+import java.util.List;
 import java.util.Optional;
 import laconic.job.setup.JoinSetup;
+import laconic.job.status.Attendee;
+import laconic.job.status.MachineNames;
 import laconic.network.routing.ServerEndpoint;
 
 /** How the other machines reach one term's server. */
@@ -20,6 +23,15 @@ public interface ServerAccess extends Tokens {
     /** As {@link laconic.job.ServerPort#trainingMachines}. */
     default int trainingMachines() {
         return 0;
+    }
+
+    /** This machine, and then the connected ones, with the names that they have given themselves. Empty with {@code --server}. */
+    default List<Attendee> attendees() {
+        return List.of();
+    }
+
+    default MachineNames names() {
+        return new MachineNames();
     }
 
     default void cutOff() {

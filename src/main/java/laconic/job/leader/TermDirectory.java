@@ -18,6 +18,7 @@ import laconic.job.setup.JoinFolders;
 import laconic.job.setup.JoinSetup;
 import laconic.job.training.ClusterRun;
 import laconic.job.training.RunFolder;
+import laconic.node.event.Count;
 import laconic.report.Recorder;
 import laconic.report.directory.RoundsCsv;
 import laconic.store.CheckedFile;
@@ -77,7 +78,7 @@ public record TermDirectory(Path pointer, RunChoice choice, RowCopies rows) impl
         if (!members.equals(setup.asked().members())) {
             throw new BadInputException(
                     "--members " + setup.asked().members() + " does not fit the run, which has places for "
-                            + members.max() + " machines; give all machines --members " + members);
+                            + Count.of(members.max(), "machine") + "; give all machines --members " + members);
         }
         JoinState state = JoinState.open(choice, meant, Clock.systemUTC());
         setup.notices().accept(meant.sentence());

@@ -105,11 +105,15 @@ final class Admission {
         }
         Optional<Consumer<String>> leader = endpoint.map(
                 any -> cause -> network.reportRefusal(identity.stored().id(), cause));
+        JoinWorkers program =
+                new JoinWorkers(agreed, members, new JoinWorkers.Setting(isFirst, ofScripts, this::host, leader, results));
+        if (network instanceof LinkNetwork) {
+            program.identify(identity.stored().id());
+        }
         workers.complete(Optional.of(new LocalWorkers(
                 agreed,
                 isFirst ? members.workerBesideServer() : members.worker().namingServer(server),
-                new JoinWorkers(
-                        agreed, members, new JoinWorkers.Setting(isFirst, ofScripts, this::host, leader, results)),
+                program,
                 endpoint.filter(any -> network.hasFixedLeader())
                         .map(WorkerEndpoint::refusal)
                         .orElseGet(CompletableFuture::new),

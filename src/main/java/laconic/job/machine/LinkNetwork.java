@@ -24,6 +24,7 @@ import laconic.job.resume.FirstInvitation;
 import laconic.job.setup.JoinMembers;
 import laconic.job.setup.JoinSetup;
 import laconic.job.status.Attendee;
+import laconic.job.status.MachineNames;
 import laconic.job.status.Refusals;
 import laconic.job.status.RunStatus;
 import laconic.network.ClusterException;
@@ -65,6 +66,7 @@ final class LinkNetwork implements MachineNetwork, ElectionLinks.Receiver {
     private final Map<String, Participant> heard = new ConcurrentHashMap<>();
     private final long started = System.nanoTime();
     private final Refusals refusals = new Refusals();
+    private final MachineNames names = new MachineNames();
     private final CompletableFuture<String> objection = new CompletableFuture<>();
     private final CompletableFuture<Void> leaderHeard = new CompletableFuture<>();
 
@@ -73,6 +75,7 @@ final class LinkNetwork implements MachineNetwork, ElectionLinks.Receiver {
 
     private volatile Consumer<Voting.Event> voting = event -> {};
     private volatile boolean trains;
+    private volatile Optional<Standing> newest = Optional.empty();
 
     /**
      * Binds the port.
@@ -106,6 +109,10 @@ final class LinkNetwork implements MachineNetwork, ElectionLinks.Receiver {
     /** Reaches the leader as this machine. */
     Caller caller() {
         return Caller.of(way.token, way.key);
+    }
+
+    MachineNames names() {
+        return names;
     }
 
     /** What other machines have reported here. */
@@ -266,6 +273,7 @@ final class LinkNetwork implements MachineNetwork, ElectionLinks.Receiver {
     @Override
     public void follow(Standing standing) {
         trains = standing.self().trains();
+        newest = Optional.of(standing);
         refusals.update(attendees(standing));
         network.follow(standing.term(), standing.self().place(), standing.leaderPlace());
     }
@@ -331,6 +339,16 @@ final class LinkNetwork implements MachineNetwork, ElectionLinks.Receiver {
             return way.isFirst()
                     || (!trains || endpoint.ofOwnWorkers().isPresent())
                             && network.haveReached(endpoint, othersThatTrain());
+        }
+
+        @Override
+        public List<Attendee> attendees() {
+            return newest.map(LinkNetwork.this::attendees).orElse(List.of());
+        }
+
+        @Override
+        public MachineNames names() {
+            return names;
         }
 
         @Override

@@ -44,6 +44,7 @@ import laconic.job.resume.StoredServer;
 import laconic.job.setup.JoinMembers;
 import laconic.job.setup.JoinSetup;
 import laconic.job.status.Announcements;
+import laconic.job.status.Contact;
 import laconic.job.status.TermView;
 import laconic.job.training.Failures;
 import laconic.job.training.RunFolder;
@@ -72,7 +73,7 @@ final class LocalMachine implements MachinePort, Terminal {
     private final Optional<Copies> copies;
     private final Optional<KeeperFiles> keeper;
     private final Admission admission;
-    private final Announcements announcements = new Announcements(this::notice);
+    private final Announcements announcements = new Announcements(this::announce);
     private final Seat seat;
     private final RemoteProgress leadersProgress;
 
@@ -146,6 +147,11 @@ final class LocalMachine implements MachinePort, Terminal {
                 new MachineCalls(links, this::setup, request.code(), announcements, () -> standing, () -> server);
         links.serveCalls(answers);
         return answers;
+    }
+
+    private void announce(String sentence) {
+        notice(sentence);
+        server.ifPresent(own -> own.record(sentence));
     }
 
     private KeeperFiles keeperAt(KeeperClient client, RowCopies rows, FileCopies files) {
@@ -370,6 +376,7 @@ final class LocalMachine implements MachinePort, Terminal {
     /** In a run with an election the machine has named its page at its start. */
     @Override
     public String pageRemark() {
+        shownMember().flatMap(ClusterMember::pageAddress).ifPresent(Contact::publishPage);
         return page.isEmpty()
                 ? "; the first machine shows the progress"
                 : shownMember().map(ClusterMember::pageRemark).orElse("");

@@ -68,7 +68,9 @@ final class MachineCalls implements RunCall.Service {
 
     private void onRefusal(Refusals.Refusal refusal) {
         if (!refusal.id().equals(standing.get().self().id())) {
-            setup.get().notices().accept("warning: " + refusal.machine() + " is refused: " + refusal.cause());
+            String sentence = "warning: " + refusal.machine() + " is refused: " + refusal.cause();
+            setup.get().notices().accept(sentence);
+            server.get().ifPresent(own -> own.record(sentence));
         }
         server.get()
                 .filter(any -> !refusal.id().isEmpty())
@@ -95,20 +97,25 @@ final class MachineCalls implements RunCall.Service {
         List<Attendee> here = network.attendees(now);
         StatusMaker maker = new StatusMaker(
                 own.experiment().name(),
-                here,
+                network.names().distinguish(here),
                 network.removed(),
-                network.refusals().update(here));
-        return term.map(maker::of)
-                .orElseGet(() -> maker.withoutTerm(Optional.of(now)
-                        .filter(each -> !each.hearsLeader() && !network.hasFixedLeader())
-                        .map(each -> ElectionNews.awaited(
-                                network.addresses(), own.asked().members().min(), each))));
+                network.refusals().update(here),
+                announcements.recent());
+        if (term.isPresent()) {
+            return maker.of(term.get());
+        }
+        Optional<String> election = Optional.of(now)
+                .filter(each -> !each.hearsLeader() && !network.hasFixedLeader())
+                .map(each -> ElectionNews.awaited(
+                        network.addresses(), own.asked().members().min(), each));
+        return maker.withoutTerm(election, election.isPresent() && now.entry().isBlank());
     }
 
     /** What this machine's live page shows. */
     String page() {
         Optional<TermView> term = term();
-        return (term.isPresent() ? Optional.<String>empty() : leadersPage.ofLeader())
+        String json = (term.isPresent() ? Optional.<String>empty() : leadersPage.ofLeader())
                 .orElseGet(() -> JobPage.json(status(term), term));
+        return JobPage.shownBy(setup.get().machine(), json);
     }
 }

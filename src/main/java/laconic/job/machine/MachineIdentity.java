@@ -104,7 +104,7 @@ public final class MachineIdentity implements AutoCloseable {
 
     static String startedTwice(String name, WorkerFolders state) {
         return "the machine " + name + " is started twice: another process has that identity in " + machines(state)
-                + "; a further member on this computer needs its own --name, or its own LACONIC_STATE";
+                + "; a further machine on this computer needs its own --name, or its own LACONIC_STATE";
     }
 
     private Optional<Stored> read(Path path) {

@@ -19,6 +19,7 @@ import laconic.actor.wire.ActorSystems;
 import laconic.job.election.Role;
 import laconic.job.election.Standing;
 import laconic.job.setup.JoinMembers;
+import laconic.job.status.Contact;
 import laconic.network.ClusterException;
 import laconic.network.socket.HostPort;
 import laconic.report.Version;
@@ -58,7 +59,9 @@ record MachinePages(
                     new MachinePages(lead, isReady, member, new LivePage("machine", Version.text()).contents(job));
             WebServer server = new WebServer(new InetSocketAddress(at.host(), at.port()), null, pages);
             String host = at.isWildcard() ? ThisHost.name() : at.host();
-            notices.accept("this machine's page is at http://" + new HostPort(host, server.port()) + PageKey.ofProcess().path());
+            String address = "http://" + new HostPort(host, server.port()) + PageKey.ofProcess().path();
+            notices.accept("this machine's page is at " + address);
+            Contact.publishPage(address);
             return Optional.of(server);
         } catch (IOException e) {
             throw ActorSystems.cannotListen("metrics", at.host(), at.port(), e);

@@ -11,7 +11,9 @@ import laconic.job.setup.JoinFolders;
 import laconic.job.training.ClusterRun;
 import laconic.job.training.RunFolder;
 import laconic.network.auth.Invitation;
+import laconic.report.TextLog;
 import laconic.report.directory.ExperimentFile;
+import laconic.report.directory.RunDirectory;
 import laconic.store.LockFile;
 import laconic.store.RunLogs;
 
@@ -121,6 +123,8 @@ public record JoinState(RunFolder folder, boolean isResumed, LockFile lock) impl
             if (!Files.exists(folder.file("rounds.csv"))) {
                 Files.deleteIfExists(folder.file("experiment.conf"));
                 Files.deleteIfExists(folder.file("split.txt"));
+                Files.deleteIfExists(folder.file(TextLog.NAME));
+                Files.deleteIfExists(folder.file(RunDirectory.MACHINE_NAMES));
                 new RunFolder(folder.path(), folder.made() || folder.path().startsWith(RunFolder.RUNS), false)
                         .abandon();
             }

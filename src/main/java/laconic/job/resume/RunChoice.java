@@ -85,7 +85,7 @@ public record RunChoice(WorkerFolders folders, Path runs, Path out, boolean anew
         }
         if (out != null && JoinState.hasBegun(RunFolder.existing(out))) {
             throw new BadInputException("--out " + out + " has an unfinished run"
-                    + (anew ? "" : " of another experiment, or with another number of members")
+                    + (anew ? "" : " of another experiment, or with another number of machines")
                     + "; a new run needs another directory, because runs are never overwritten");
         }
         return new Meant(

@@ -126,7 +126,7 @@ public class ClusterProgram implements Program.Assembler {
             String reason = e.place() == null ? e.getMessage() : e.place().before(e.rest());
             boolean lacksFile = Stream.<Throwable>iterate(e, Objects::nonNull, Throwable::getCause)
                     .anyMatch(NoSuchFileException.class::isInstance);
-            String hint = "; each member reads it itself, at the same path or by its name in " + here;
+            String hint = "; each machine reads it itself, at the same path or by its name in " + here;
             throw new BadInputException(lacksFile ? reason + hint : reason, e);
         }
     }

@@ -17,4 +17,19 @@ public record Attendee(
         RunStatus.Role role,
         boolean hasOwnToken,
         boolean trains,
-        Predicate<String> hasEndpoint) {}
+        Predicate<String> hasEndpoint) {
+
+    /** As {@link MachineNames#tag}. */
+    public String tag() {
+        return MachineNames.tag(name, id);
+    }
+
+    /** Whether a member, given as host:port, is this machine's. */
+    public boolean has(String member) {
+        return hasEndpoint.test(member.replaceFirst(":\\d+$", ""));
+    }
+
+    Attendee named(String other) {
+        return new Attendee(id, started, other, address, role, hasOwnToken, trains, hasEndpoint);
+    }
+}

@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import laconic.store.CheckedFile;
 import laconic.store.TemporaryFolder;
 
@@ -22,6 +23,7 @@ import laconic.store.TemporaryFolder;
 public record Contact(String folder, String runs, String token, String invitation, String run, Integer port) {
 
     private static final String FILE = "contact";
+    private static final String PAGE_FILE = "page";
 
     /** A run needs no contact, so a failure costs only the short form of the commands. */
     public void publish() {
@@ -32,6 +34,41 @@ public record Contact(String folder, String runs, String token, String invitatio
         } catch (IOException e) {
             // The commands then ask for a token.
         }
+    }
+
+    /** Tells the user's other commands the address of this process's live page. */
+    public static void publishPage(String address) {
+        try {
+            Path file = TemporaryFolder.onDisk().resolve(PAGE_FILE);
+            CheckedFile.write(file, address);
+            file.toFile().deleteOnExit();
+        } catch (IOException e) {
+            // The terminal has the address.
+        }
+    }
+
+    /** The address of the live page of this contact's process. */
+    public Optional<String> findPage() throws IOException {
+        for (Path each : TemporaryFolder.ofLiveProcesses()) {
+            if (read(each).equals(Optional.of(this))) {
+                return CheckedFile.textIfIntact(each.resolve(PAGE_FILE));
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static Optional<Contact> read(Path process) {
+        try {
+            return Optional.of(RunStatus.JSON.readValue(CheckedFile.read(process.resolve(FILE)), Contact.class));
+        } catch (IOException e) {
+            return Optional.empty(); // That process is no join, or is ending.
+        }
+    }
+
+    /** The contacts of this folder, or else of the nearest folder above it that has any. */
+    public static List<Contact> nearest(Path folder) throws IOException {
+        List<Contact> found = of(folder);
+        return found.isEmpty() && folder.getParent() != null ? nearest(folder.getParent()) : found;
     }
 
     /** The contacts of the processes that were started in this folder, or whose run directory it is. */

@@ -49,7 +49,19 @@ public final class JobPage {
         return RunStatus.JSON.valueToTree(page).toString();
     }
 
-    private static List<String> endOfLog(Path directory) {
+    /** Adds the name of the machine that serves the page. */
+    public static String shownBy(String machine, String json) {
+        try {
+            return RunStatus.JSON
+                    .readValue(json, ObjectNode.class)
+                    .put("machine", machine)
+                    .toString();
+        } catch (IOException _) {
+            return json;
+        }
+    }
+
+    public static List<String> endOfLog(Path directory) {
         Path log = directory.resolve(LogSender.LOG);
         if (!Files.exists(log)) {
             return List.of();

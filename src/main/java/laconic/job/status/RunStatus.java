@@ -8,6 +8,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Collectors;
+import laconic.experiment.BadInputException;
 import laconic.node.event.Gpus;
 
 /**
@@ -18,6 +20,7 @@ import laconic.node.event.Gpus;
  * @param limit what keeps the exchange from being faster
  * @param leader null if another machine answers, or if the run has no leader
  * @param removed the names whose tokens are revoked
+ * @param beforeElection whether the run has never had a leader, and so has no directory
  */
 public record RunStatus(
         String name,
@@ -32,7 +35,8 @@ public record RunStatus(
         Leader leader,
         List<Machine> machines,
         List<String> removed,
-        List<String> warnings) {
+        List<String> warnings,
+        boolean beforeElection) {
 
     static final ObjectMapper JSON = new ObjectMapper()
             .setPropertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE)
@@ -68,10 +72,12 @@ public record RunStatus(
         TRAINING,
         LOST,
         /** Its command has ended, because it cannot take part as it is set up. */
-        REFUSED;
+        REFUSED,
+        /** It receives its files, or installs its packages. */
+        PREPARING;
 
-        boolean isAbsent() {
-            return this == LOST || this == REFUSED;
+        public boolean isAbsent() {
+            return this != CONNECTED && this != TRAINING;
         }
     }
 
@@ -81,8 +87,9 @@ public record RunStatus(
     /**
      * @param site null without {@code site=}
      * @param hasOwnToken whether {@code laconic remove} can revoke its token
+     * @param paused whether it takes no step now, so that its step is an old one
      * @param stepShare its share of all machines' recent steps
-     * @param cause why it is refused; null in any other state
+     * @param cause why it is refused, or what it prepares; null in any other state
      */
     public record Machine(
             String name,
@@ -93,6 +100,7 @@ public record RunStatus(
             boolean hasOwnToken,
             List<Integer> workers,
             Long step,
+            boolean paused,
             Double stepShare,
             Double loss,
             Long memoryBytes,
@@ -102,6 +110,28 @@ public record RunStatus(
         public Machine {
             gpus = gpus == null ? List.of() : gpus;
         }
+    }
+
+    /**
+     * The first worker of the machine or site with this name.
+     *
+     * @throws BadInputException if there is none
+     */
+    public int workerOf(String wanted) {
+        List<Machine> named = machines.stream()
+                .filter(each -> wanted.equals(each.name) || wanted.equals(each.site))
+                .toList();
+        if (named.isEmpty()) {
+            throw new BadInputException(
+                    removed.contains(wanted)
+                            ? wanted + " was removed; workers.csv in the run directory has its former number"
+                            : "the run has no machine or site " + wanted + "; its machines are "
+                                    + machines.stream().map(Machine::name).collect(Collectors.joining(", ")));
+        }
+        return named.stream()
+                .flatMap(each -> each.workers.stream())
+                .findFirst()
+                .orElseThrow(() -> new BadInputException(wanted + " has no worker now; laconic status shows its state"));
     }
 
     public static RunStatus read(InputStream in) throws IOException {

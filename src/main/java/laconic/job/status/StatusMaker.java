@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 import laconic.job.status.Refusals.Refusal;
 import laconic.job.status.RunStatus.Presence;
 import laconic.job.status.RunStatus.State;
+import laconic.node.event.Count;
 import laconic.node.event.LoopProgress;
 import laconic.node.event.LoopProgress.Field;
 import laconic.node.event.WorkerNames;
@@ -24,8 +25,10 @@ import laconic.report.terminal.ProgressLine;
  *
  * @param name the experiment's
  * @param here the connected machines, this one first
+ * @param preparing as {@link Announcements#recent}
  */
-public record StatusMaker(String name, List<Attendee> here, List<String> removed, List<Refusal> refusals) {
+public record StatusMaker(
+        String name, List<Attendee> here, List<String> removed, List<Refusal> refusals, Map<String, String> preparing) {
 
     private static final String WAITING = "waiting for ";
 
@@ -39,7 +42,7 @@ public record StatusMaker(String name, List<Attendee> here, List<String> removed
     }
 
     /** @param election what the election lacks; empty if another machine leads */
-    public RunStatus withoutTerm(Optional<String> election) {
+    public RunStatus withoutTerm(Optional<String> election, boolean beforeElection) {
         LiveRun.Snapshot none = new LiveRun().snapshot();
         return new RunStatus(
                 name,
@@ -54,7 +57,8 @@ public record StatusMaker(String name, List<Attendee> here, List<String> removed
                 null,
                 machines(none),
                 removed,
-                List.of());
+                List.of(),
+                beforeElection);
     }
 
     private static String awaitedInElection(String lack) {
@@ -85,7 +89,8 @@ public record StatusMaker(String name, List<Attendee> here, List<String> removed
                 new RunStatus.Leader(here.get(0).name(), term.address(), term.term(), directory),
                 machines,
                 removed,
-                run.warnings());
+                run.warnings(),
+                false);
     }
 
     /** The hub names a limit only for the automatic settings. */
@@ -107,7 +112,7 @@ public record StatusMaker(String name, List<Attendee> here, List<String> removed
         // The former names of sites are not those of their machines.
         boolean areKnown = !absent.isEmpty()
                 && (absent.size() == missing || absent.size() < term.former().size());
-        return Optional.of(missing + " more of its " + term.needed() + " machines"
+        return Optional.of(missing + " more of its " + Count.of(term.needed(), "machine")
                 + (areKnown ? ": " + String.join(", ", absent) : ""));
     }
 
@@ -117,10 +122,7 @@ public record StatusMaker(String name, List<Attendee> here, List<String> removed
                 .filter(each -> each.state().isAbsent() && !each.workers().isEmpty())
                 .map(RunStatus.Machine::name)
                 .toList();
-        long connected =
-                machines.stream().filter(each -> !each.state().isAbsent()).count();
-        boolean lacksQuorum = lost.size() > connected;
-        if (!progress.standsStill() && run.wanted().isEmpty() && !lacksQuorum) {
+        if (!progress.standsStill() && run.wanted().isEmpty() && !run.lacksNodes()) {
             return Optional.empty();
         }
         return Stream.of(progress.awaited(), lost, run.wanted().stream().toList())
@@ -143,25 +145,33 @@ public record StatusMaker(String name, List<Attendee> here, List<String> removed
         for (Refusal each : refusals) {
             if (!removed.contains(each.machine())) {
                 List<Integer> workers = Objects.requireNonNullElse(lost.remove(each.machine()), List.of());
-                all.add(absent(each.machine(), workers, each.cause(), run));
+                all.add(absent(each.machine(), workers, Presence.REFUSED, each.cause(), run));
             }
         }
-        lost.forEach((machine, workers) -> all.add(absent(machine, workers, null, run)));
+        preparing.forEach((machine, work) -> {
+            if (!removed.contains(machine) && all.stream().noneMatch(each -> each.name().equals(machine))) {
+                List<Integer> workers = Objects.requireNonNullElse(lost.remove(machine), List.of());
+                all.add(absent(machine, workers, Presence.PREPARING, work, run));
+            }
+        });
+        lost.forEach((machine, workers) -> all.add(absent(machine, workers, Presence.LOST, null, run)));
         all.sort(Comparator.comparing(RunStatus.Machine::role).thenComparing(RunStatus.Machine::name));
         return all;
     }
 
     /** @param cause null for a lost machine */
-    private static RunStatus.Machine absent(String name, List<Integer> workers, String cause, LiveRun.Snapshot run) {
+    private static RunStatus.Machine absent(
+            String name, List<Integer> workers, Presence state, String cause, LiveRun.Snapshot run) {
         return new RunStatus.Machine(
                 name,
                 siteOf(workers, run),
                 null,
                 RunStatus.Role.WORKER,
-                cause == null ? Presence.LOST : Presence.REFUSED,
+                state,
                 false,
                 workers,
                 null,
+                false,
                 null,
                 null,
                 null,
@@ -171,7 +181,7 @@ public record StatusMaker(String name, List<Attendee> here, List<String> removed
 
     private static RunStatus.Machine connected(Attendee machine, LiveRun.Snapshot run) {
         List<Integer> workers = run.hosts().entrySet().stream()
-                .filter(member -> machine.hasEndpoint().test(member.getKey().replaceFirst(":\\d+$", "")))
+                .filter(member -> machine.has(member.getKey()))
                 .flatMap(member -> IntStream.rangeClosed(member.getValue()[0], member.getValue()[1])
                         .boxed())
                 .sorted()
@@ -191,7 +201,12 @@ public record StatusMaker(String name, List<Attendee> here, List<String> removed
                 machine.hasOwnToken(),
                 workers,
                 whole(own.max(Field.STEP)),
-                known(own.sum(Field.STEP_SHARE) / run.loops().sum(Field.STEP_SHARE)),
+                trains && run.paused().containsAll(workers),
+                workers.stream()
+                        .map(run.loops().shares()::get)
+                        .filter(Objects::nonNull)
+                        .reduce(Double::sum)
+                        .orElse(null),
                 known(own.trainLoss()),
                 whole(own.max(Field.MEMORY_BYTES)),
                 run.gpus().of(workers),

@@ -6,10 +6,13 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import laconic.node.event.Gpus;
+import laconic.node.event.Percentages;
 import laconic.report.terminal.RemoteProgress;
 
 /** A {@link RunStatus} for a terminal. */
@@ -24,6 +27,11 @@ public final class StatusText {
     private StatusText() {}
 
     public static List<String> lines(RunStatus status) {
+        return lines(status, Optional.empty());
+    }
+
+    /** @param page the address of this computer's live page */
+    public static List<String> lines(RunStatus status, Optional<String> page) {
         List<String> lines = new ArrayList<>();
         String state = status.waitsFor() != null
                 ? "waits for " + status.waitsFor()
@@ -36,9 +44,10 @@ public final class StatusText {
                 status.leader(),
                 leader -> leader.name() + " at " + leader.address() + ", in term " + leader.term());
         add(lines, "results", status.leader() == null ? null : status.leader().directory(), text -> text);
+        add(lines, "page", page.orElse(null), text -> text);
         add(lines, "limit", status.limit(), text -> text);
         add(lines, "removed", status.removed().isEmpty() ? null : status.removed(), names -> String.join(", ", names));
-        status.machines().forEach(each -> add(lines, "refused", each.cause(), cause -> each.name() + ": " + cause));
+        status.machines().forEach(each -> add(lines, each.state().word(), each.cause(), cause -> each.name() + ": " + cause));
         status.warnings().stream()
                 .skip(Math.max(0, status.warnings().size() - WARNINGS_MAX))
                 .forEach(warning -> add(lines, "warning", warning, text -> text));
@@ -55,7 +64,10 @@ public final class StatusText {
 
     private static List<String> table(List<RunStatus.Machine> machines) {
         List<List<String>> rows = new ArrayList<>(List.of(HEADER));
-        machines.forEach(each -> rows.add(row(each)));
+        Map<String, Long> shares = Percentages.of(machines.stream()
+                .filter(each -> each.stepShare() != null)
+                .collect(Collectors.toMap(StatusText::key, RunStatus.Machine::stepShare, Double::sum)));
+        machines.forEach(each -> rows.add(row(each, shares.get(key(each)))));
         boolean hasGpus = machines.stream().anyMatch(each -> !each.gpus().isEmpty());
         String format = IntStream.range(0, HEADER.size() - (hasGpus ? 0 : 1))
                 .map(column -> rows.stream()
@@ -69,7 +81,12 @@ public final class StatusText {
                 .toList();
     }
 
-    private static List<String> row(RunStatus.Machine machine) {
+    /** The progress line has a share under this name. */
+    private static String key(RunStatus.Machine machine) {
+        return machine.site() == null ? machine.name() : machine.site();
+    }
+
+    private static List<String> row(RunStatus.Machine machine, Long percent) {
         return List.of(
                 machine.name() + (machine.site() == null ? "" : " (" + machine.site() + ")"),
                 cell("%s", machine.address()),
@@ -79,8 +96,8 @@ public final class StatusText {
                 machine.workers().isEmpty()
                         ? "-"
                         : machine.workers().stream().map(String::valueOf).collect(Collectors.joining(",")),
-                cell("%d", machine.step()),
-                cell("%.0f %%", machine.stepShare() == null ? null : 100 * machine.stepShare()),
+                cell(machine.paused() ? "%d (paused)" : "%d", machine.step()),
+                cell("%d %%", machine.stepShare() == null ? null : percent),
                 cell("%.4g", machine.loss()),
                 cell("%.2f GB", machine.memoryBytes() == null ? null : machine.memoryBytes() / 1e9),
                 machine.gpus().isEmpty() ? "-" : gpus(machine.gpus()));

@@ -15,6 +15,7 @@ import laconic.experiment.trial.Trial;
 import laconic.node.Column;
 import laconic.node.Report;
 import laconic.node.Row;
+import laconic.node.event.Count;
 import laconic.node.event.Limit;
 import laconic.node.event.LoopProgress;
 import laconic.node.event.RunEvent;
@@ -40,6 +41,7 @@ final class RunText {
     private final Set<Object> told = new HashSet<>();
     private int printed;
     private boolean isContinued;
+    private boolean isReplay;
 
     /** @param experiment as requested, before assembly */
     RunText(Experiment experiment, RunFolder folder, ShowOptions options, PrintWriter out, PrintWriter err) {
@@ -91,6 +93,10 @@ final class RunText {
         PrintWriter lines = options.json() ? err : out;
         RunEvent event = script.event();
         String named = names.in(event);
+        isReplay = event instanceof RunEvent.Replay replay ? replay.isOn() : isReplay;
+        if (isReplay && !(event instanceof RunEvent.Understood)) {
+            return;
+        }
         if (event instanceof RunEvent.Output && script.worker() == shownWorker) {
             lines.print(event.text());
         } else if (event instanceof RunEvent.Understood ? told.add(event.getClass()) : isNews(event)) {
@@ -145,13 +151,13 @@ final class RunText {
                                     ? "; it has ended"
                                     : finished.cause() == Report.Finished.Cause.DESERTED ? "," : "");
             boolean diverged = finished != null && finished.outcome() == Report.Outcome.DIVERGED;
-            LoopProgress all = RunDirectory.progress(folder.path());
+            LoopProgress all = recorder.numbering().of(RunDirectory.progress(folder.path()));
             // A hub that has failed may have sent no row, by which the progress line sets its clock.
             double last = all.lines().isEmpty() ? 0 : all.max(LoopProgress.Field.TIME_S);
             boolean lacksStart = isContinued && recorder.rows().get(0).round() > 0;
             String computed = Units.seconds(Math.max(seconds, last)) + (lacksStart ? " in this run directory" : "");
             long rounds = Math.max(row.round(), recorder.modelRound());
-            String after = " after " + rounds + (lacksStart ? " rounds in all, and " : " rounds in ");
+            String after = " after " + Count.of(rounds, "round") + (lacksStart ? " in all, and " : " in ");
             out.println(end
                     + (diverged ? " in " : after)
                     + (virtual ? Units.seconds(row.get(Column.TIME_S)) + " of virtual time, computed in " : "")
@@ -165,9 +171,8 @@ final class RunText {
                                             .map(Report.Absent::node)
                                             .toList());
             if (!loops.lines().isEmpty()) {
-                List<String> parts = LoopText.position(loops, all.atEnd(), recorder.validationLoss());
-                // The shares are by number, and the machines may have had other numbers before the run was continued.
-                parts.addAll(LoopText.speeds(loops, all.shares(), isContinued ? WorkerNames.NONE : recorder.names()));
+                List<String> parts = LoopText.position(all.atEnd(), all.atEnd(), recorder.validationLoss());
+                parts.addAll(LoopText.speeds(loops, all.shares(), recorder.names()));
                 out.println("  " + String.join(", ", parts));
                 LoopText.few(List.copyOf(loops.findings().values()))
                         .forEach(each -> out.println("  " + recorder.names().in(each)));
@@ -276,6 +281,6 @@ final class RunText {
     }
 
     private static String warnings(int count) {
-        return count + (count == 1 ? " warning" : " warnings");
+        return Count.of(count, "warning");
     }
 }

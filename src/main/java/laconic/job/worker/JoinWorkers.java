@@ -22,6 +22,7 @@ import laconic.job.resume.KeptRun;
 import laconic.job.setup.ClusterProgram;
 import laconic.job.setup.JoinMembers;
 import laconic.job.setup.JoinSetup;
+import laconic.job.status.MachineNames;
 import laconic.job.training.Training;
 import laconic.node.Report;
 import laconic.node.ScriptQuestion;
@@ -71,6 +72,7 @@ public final class JoinWorkers extends ClusterProgram {
     private final CompletableFuture<String> tooSmall = new CompletableFuture<>();
     private final CompletableFuture<String> refusal = new CompletableFuture<>();
     private final CompletableFuture<Void> left = new CompletableFuture<>();
+    private volatile Optional<String> tag = Optional.empty();
     private volatile WeakReference<Trial> hosted = new WeakReference<>(null);
     private volatile Optional<ResultFolder> result = Optional.empty();
     private volatile Optional<Kept> kept = Optional.empty();
@@ -134,11 +136,16 @@ public final class JoinWorkers extends ClusterProgram {
         closeEarlyScript();
     }
 
+    /** Lets the leader tell this machine from another one of the same name. */
+    public void identify(String id) {
+        tag = Optional.of(MachineNames.tag(setup.machine(), id));
+    }
+
     @Override
     protected void prepare(Trial trial, String text, List<Integer> nodes, Supplier<Path> folder) {
         setting.admission.accept(trial.experiment(), nodes);
         planMemory(trial, nodes);
-        trial.processes().ifPresent(each -> each.setMachineName(setup.machine()));
+        trial.processes().ifPresent(each -> each.setMachineName(tag.orElse(setup.machine())));
         trial.processes().filter(each -> setup.continues()).ifPresent(ModelProcesses::markContinued);
         trial.processes().filter(each -> !setting.isBesideServer).ifPresent(ModelProcesses::markLeavingIfRefused);
         trial.processes().filter(each -> setting.leader.isPresent()).ifPresent(ModelProcesses::markLeavingIfUnfit);

@@ -30,7 +30,7 @@ public record Devices(List<Device> all) implements RunEvent.News {
         return shared.isEmpty()
                 ? names
                 : names + "; " + shared
-                        + " (take one worker for each GPU, and give each member on a machine its own CUDA_VISIBLE_DEVICES)";
+                        + " (take one worker for each GPU, and give each command on a computer its own CUDA_VISIBLE_DEVICES)";
     }
 
     private Map<String, List<Integer>> workersBy(Function<Device, String> key) {

@@ -134,6 +134,11 @@ public record LoopProgress(List<Line> lines) implements RunEvent {
             return Double.isFinite(steps) ? steps : 0;
         }
 
+        /** Whether a merged line is long enough to call its worker or its link slow. */
+        public boolean isWarm() {
+            return get(Field.WINDOW_S) >= WARM_UP_SECONDS;
+        }
+
         /** Whether so many seconds without a step are a standstill. */
         public boolean isStillAfter(double seconds) {
             return seconds >= STILL_SECONDS && !(seconds < STILL_STEPS * get(Field.STEP_S));
@@ -225,6 +230,21 @@ public record LoopProgress(List<Line> lines) implements RunEvent {
                 line.values
                         .keySet()
                         .retainAll(List.of(Field.WORKER, Field.STEP, Field.ROUND_TRIP_S, Field.MEMORY_BYTES));
+            }
+        }
+        return now;
+    }
+
+    /**
+     * As {@link #current}, with the steps of the newest report. A script at its own pace trains on between two rounds, and {@link #after}
+     * keeps only the lines of whole rounds. All that show a live run's step take it from here.
+     */
+    public LoopProgress at(LoopProgress newest) {
+        LoopProgress now = current();
+        Map<Integer, List<Line>> told = newest.byWorker();
+        for (Line line : now.lines) {
+            for (Line later : told.getOrDefault(line.worker(), List.of())) {
+                List.of(Field.TIME_S, Field.STEP, Field.EPOCH).forEach(field -> line.set(field, later.get(field)));
             }
         }
         return now;
@@ -374,16 +394,14 @@ public record LoopProgress(List<Line> lines) implements RunEvent {
     /** Whether the others wait for a worker, because its steps take much longer. This and the methods below need {@link #merged} lines. */
     public boolean isSlow(Line worker) {
         return !isDealt()
-                && worker.get(Field.WINDOW_S) >= WARM_UP_SECONDS
+                && worker.isWarm()
                 && worker.get(Field.STEP_S) > SLOW_STEP * medianOfOthers(worker, Field.STEP_S);
     }
 
     /** Whether a worker's link is busy much longer than the others'. */
     public boolean hasSlowLink(Line worker) {
         double busy = worker.get(Field.LINK_BUSY_SHARE);
-        return worker.get(Field.WINDOW_S) >= WARM_UP_SECONDS
-                && busy >= BUSY
-                && busy > SLOW_LINK * medianOfOthers(worker, Field.LINK_BUSY_SHARE);
+        return worker.isWarm() && busy >= BUSY && busy > SLOW_LINK * medianOfOthers(worker, Field.LINK_BUSY_SHARE);
     }
 
     /** The other workers' median. Of two middle values the larger: a worker on the server's machine has next to no link time. */

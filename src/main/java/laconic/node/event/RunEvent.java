@@ -14,6 +14,8 @@ public sealed interface RunEvent
                 RunEvent.Accident,
                 RunEvent.LossAlarm,
                 RunEvent.Awaited,
+                RunEvent.Evaluates,
+                RunEvent.Replay,
                 RunEvent.News,
                 RunEvent.Trouble,
                 LoopProgress,
@@ -67,6 +69,12 @@ public sealed interface RunEvent
 
     /** The sites or workers for which the others wait, while nobody takes a step. Empty once the run goes on. */
     record Awaited(List<String> names) implements RunEvent {}
+
+    /** A worker's script has begun or ended an evaluation that lasts for seconds. */
+    record Evaluates(boolean isOn) implements RunEvent {}
+
+    /** Encloses the reports of earlier servers. A restarted server repeats them for the tables, but the user has read them. */
+    record Replay(boolean isOn) implements RunEvent {}
 
     /** A line for the terminal and the log. */
     sealed interface News extends RunEvent
@@ -123,14 +131,19 @@ public sealed interface RunEvent
     /** A slice's server was lost with the worker {@code before}. */
     record SliceLost(int slice, int before, int next, long round, long modelRound) implements Trouble {
 
-        public static final String ANEW = " The server's residual, momentum and memories begin anew there.";
+        public static final String ANEW = " The server's momentum and unsent updates begin anew there.";
         public static final String SENTENCE =
-                "Slice %s of the server was lost with worker %s. Worker %s continues it in round %s, from its model of round %s."
-                        + ANEW;
+                "Slice %s of the server was lost with worker %s. Worker %s continues it in round %s, from its model of round %s.";
+
+        /** In place of this event, if the owner has removed the machine of {@code before}. */
+        public Warning afterRemoval() {
+            String words = "Worker %s continues slice %s of the server in round %s, because worker %s was removed.";
+            return new Warning(words.formatted(next, slice, round, before) + ANEW);
+        }
 
         @Override
         public String text() {
-            return SENTENCE.formatted(slice, before, next, round, modelRound);
+            return SENTENCE.formatted(slice, before, next, round, modelRound) + ANEW;
         }
     }
 
@@ -171,7 +184,7 @@ public sealed interface RunEvent
                 case SERVER -> "The server was" + how + where + ".";
                 case WORKERS ->
                     "All workers were" + how + where + (round < 0 ? ", for they have no checkpoint" : "")
-                            + ", without their residuals." + SliceLost.ANEW;
+                            + ", without their unsent updates." + SliceLost.ANEW;
                 case PEERS -> "All peers were" + how + where + ".";
                 default -> "Peer " + who + " and its neighbours were" + how + where + " there.";
             };
@@ -182,9 +195,9 @@ public sealed interface RunEvent
     record Batches(boolean areMissed, long more, long soFar) implements Trouble {
 
         public static final String REPEATED =
-                "Batches of a lost or silent worker were trained again, because the model may lack them: ";
+                "Batches of an absent or silent worker were trained again, because the model may lack them: ";
         public static final String MISSED =
-                "The model may lack batches of a lost worker, whose epoch the others had left: ";
+                "The model may lack batches of an absent worker, whose epoch the others had left: ";
 
         @Override
         public String text() {

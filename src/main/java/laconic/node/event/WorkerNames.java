@@ -1,8 +1,10 @@
 package laconic.node.event;
 
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -16,17 +18,52 @@ public record WorkerNames(Map<Integer, Name> byWorker) implements RunEvent {
 
     public static final WorkerNames NONE = new WorkerNames(Map.of());
 
-    /** A single worker, not the first of a list. A machine that "runs" a worker has just come, and its name may not be known yet. */
+    /** A single worker, not the first of a list. A sentence in which a machine "runs" or "ran" a worker has that machine's name. */
     private static final Pattern NUMBERED =
-            Pattern.compile("(?<!runs )\\b(?:[Ww]orker|[Pp]eer) (\\d{1,9})\\b(?!(?:[-.,]|, | to )\\d)");
+            Pattern.compile("(?<!runs |which ran )\\b(?:[Ww]orker|[Pp]eer) (\\d{1,9})\\b(?!(?:[-.,]|, | to )\\d)");
 
+    /** As in "workers 1, 2 and 4". In "workers 1, 2, 3 and 5 more" the last number is a count. */
+    private static final Pattern LISTED =
+            Pattern.compile("(?<=\\b(?:[Ww]orkers|[Pp]eers) )\\d{1,9}(?:(?:, | and )\\d{1,9}\\b(?! more|[-.]\\d))+");
+
+    private static final Pattern NUMBER = Pattern.compile("\\d+");
     private static final Pattern NUMBERED_SITE = Pattern.compile("\\bsite \\d");
 
     /**
      * @param machine null if all workers run in one process
      * @param site null without {@code site=}
      */
-    public record Name(String machine, String site) {}
+    public record Name(String machine, String site) {
+
+        /** The site's name, or else the machine's. */
+        public String shown() {
+            return site == null ? machine : site;
+        }
+    }
+
+    /** As {@link #of}, but also the name of a machine that has all workers. */
+    public Optional<String> known(int worker) {
+        return Optional.ofNullable(byWorker.get(worker)).map(Name::shown);
+    }
+
+    /** Such as "1 (gpu-b)". */
+    private String withNumber(int worker) {
+        return worker + (of(worker) == null ? "" : " (" + of(worker) + ")");
+    }
+
+    /** For a curve or a row: the name, with the number only if the name has several workers. Without a name it is "worker 1". */
+    public String label(int worker) {
+        Optional<String> name = known(worker);
+        long alike = byWorker.keySet().stream().map(this::known).filter(name::equals).count();
+        return name.filter(any -> alike == 1).orElse("worker " + withNumber(worker));
+    }
+
+    /** Sums the workers' shares by their sites or machines. Empty if a worker has no name, or if one name has all of several workers. */
+    public Map<String, Double> sum(Map<Integer, Double> shares) {
+        Map<String, Double> sums = new LinkedHashMap<>();
+        shares.forEach((worker, share) -> sums.merge(known(worker).orElse(""), share, Double::sum));
+        return sums.containsKey("") || sums.size() == 1 && shares.size() > 1 ? Map.of() : sums;
+    }
 
     /** The site's name. Else the machine's name, unless all workers have that name. Else null. */
     public String of(int worker) {
@@ -40,6 +77,12 @@ public record WorkerNames(Map<Integer, Name> byWorker) implements RunEvent {
 
     /** The sentence with names. A second call changes nothing. */
     public String in(String sentence) {
+        return LISTED.matcher(inSingles(sentence))
+                .replaceAll(list -> Matcher.quoteReplacement(NUMBER.matcher(list.group())
+                        .replaceAll(found -> Matcher.quoteReplacement(withNumber(Integer.parseInt(found.group()))))));
+    }
+
+    private String inSingles(String sentence) {
         return NUMBERED.matcher(sentence).replaceAll(found -> {
             int worker = Integer.parseInt(found.group(1));
             String name = of(worker);
@@ -52,14 +95,14 @@ public record WorkerNames(Map<Integer, Name> byWorker) implements RunEvent {
         });
     }
 
-    /** The event's text with names. A script's output stays as it is, and so do lists of workers by their numbers. */
+    /** The event's text with names. A script's output stays as it is. */
     public String in(RunEvent event) {
-        boolean hasSingleWorkers = event instanceof RunEvent.Trouble
-                || event instanceof RunEvent.Remark
-                || event instanceof RunEvent.SlowUplink
-                || event instanceof Limit
-                || event instanceof RunEvent.Refused;
-        return hasSingleWorkers ? in(event.text()) : event.text();
+        return switch (event) {
+            case RunEvent.PaceSetter it
+            when of(it.worker()) != null -> in(new RunEvent.PaceSetter(it.worker(), "", it.share()).text());
+            case RunEvent.Trouble _, RunEvent.News _, RunEvent.Refused _ -> in(event.text());
+            default -> event.text();
+        };
     }
 
     /** The workers whose numbers a sentence has. */

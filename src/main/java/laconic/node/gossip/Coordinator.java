@@ -25,6 +25,7 @@ import laconic.node.Timer;
 import laconic.node.evaluation.Hub;
 import laconic.node.evaluation.HubModel;
 import laconic.node.evaluation.Schedule;
+import laconic.node.event.Count;
 import laconic.node.event.Wording;
 
 /**
@@ -206,7 +207,7 @@ public abstract class Coordinator implements Node {
             out.report(new Report.Incident(Report.Incident.Kind.PEER_RETURNED, i, tick, "in epoch " + epoch.number()));
         }
         String text = "epoch " + epoch.number() + ": " + members.cardinality() + " of " + plan.n() + " peers, "
-                + suspendedEdges(members) + " edges suspended, consensus step times " + epoch.scale();
+                + Count.of(suspendedEdges(members), "edge") + " suspended, consensus step times " + epoch.scale();
         if (weights instanceof MixingMatrix matrix && plan.n() <= GAP_PEERS_MAX) {
             text += ", spectral gap " + matrix.leastOfParts(members, MixingMatrix::spectralGap);
         }

@@ -19,6 +19,12 @@ public final class RunDirectory {
 
     public static final String EXPERIMENT = "experiment.conf";
 
+    /** The field of {@code summary.json} with the user's name for the automatic settings. Pages and figures show it as the method. */
+    public static final String AUTOMATIC = "automatic";
+
+    /** The names that the leaders have given to machines with equal names. */
+    public static final String MACHINE_NAMES = "names.txt";
+
     private RunDirectory() {}
 
     /** Whether a run has begun there, and is under way or was killed. */
@@ -50,7 +56,7 @@ public final class RunDirectory {
         Path topology = directory.resolve("topology.json");
         return new Run(
                 (String) summary.get("name"),
-                (String) summary.get("method"),
+                String.valueOf(summary.getOrDefault(AUTOMATIC, summary.get("method"))),
                 ((Number) summary.get("seed")).longValue(),
                 rounds,
                 summary,

@@ -16,6 +16,7 @@ import laconic.experiment.trial.Trial;
 import laconic.method.ServerMethod;
 import laconic.node.Plan;
 import laconic.node.Report;
+import laconic.node.event.Count;
 
 /** A warning about a run's result, for the terminal and the summary. {@code nodes} lists the absent nodes that it concerns, if any. */
 public record Warning(String text, List<Report.Absent> nodes) {
@@ -58,7 +59,8 @@ public record Warning(String text, List<Report.Absent> nodes) {
                 .map(each -> kind + " " + each.node() + " since round " + each.since())
                 .collect(Collectors.joining(", "));
         String more = nodes.size() > NAMED_MAX ? " and " + (nodes.size() - NAMED_MAX) + " more" : "";
-        return nodes.size() + " of " + came + " " + kind + "s were missing at the end: " + named + more + ".";
+        return nodes.size() + " of " + Count.of(came, kind) + (nodes.size() == 1 ? " was" : " were")
+                + " missing at the end: " + named + more + ".";
     }
 
     /**

@@ -18,6 +18,7 @@ import java.util.stream.IntStream;
 import laconic.node.Column;
 import laconic.node.Report;
 import laconic.node.Row;
+import laconic.node.event.Count;
 import laconic.node.event.Gpus;
 import laconic.node.event.Limit;
 import laconic.node.event.Logged;
@@ -71,6 +72,7 @@ public final class LiveRun implements Consumer<Report> {
     private int participants;
     private BitSet responders = new BitSet();
     private BitSet reachable;
+    private boolean lacksNodes;
 
     /** The nodes that have had a member. With a range of members, the others are only places for later machines. */
     private final BitSet come = new BitSet();
@@ -89,7 +91,9 @@ public final class LiveRun implements Consumer<Report> {
      *
      * @param loops one line for each worker
      * @param hosts the first and the last node of each member, by host:port
+     * @param paused the workers that take no step, as in an evaluation
      * @param lost the nodes that have come, and are gone
+     * @param lacksNodes whether too few nodes are left for the run to go on
      * @param wanted a text on the answers that the open round has, if that round has waited for long
      */
     public record Snapshot(
@@ -99,7 +103,9 @@ public final class LiveRun implements Consumer<Report> {
             Map<String, int[]> hosts,
             WorkerNames names,
             Gpus gpus,
+            List<Integer> paused,
             List<Integer> lost,
+            boolean lacksNodes,
             Optional<String> wanted,
             Optional<String> limit,
             List<String> warnings) {}
@@ -120,7 +126,7 @@ public final class LiveRun implements Consumer<Report> {
         began = nanos.getAsLong();
         events.clear();
 
-        event(-1, "begins", -1, of.n() + (of.gossip() ? " peers" : " workers"));
+        event(-1, "begins", -1, Count.of(of.n(), of.gossip() ? "peer" : "worker"));
     }
 
     /** Sets the name of a run, which may have to wait before it begins. */
@@ -156,6 +162,11 @@ public final class LiveRun implements Consumer<Report> {
     public synchronized void reachable(BitSet nodes) {
         reachable = (BitSet) nodes.clone();
         come.or(nodes);
+    }
+
+    /** Records the hub's answer to {@link laconic.node.Node#lacksNodes}. */
+    public synchronized void lacksNodes(boolean lacks) {
+        lacksNodes = lacks;
     }
 
     /** Records the first and the last node of each member, by host:port. */
@@ -205,7 +216,7 @@ public final class LiveRun implements Consumer<Report> {
         } else if (report instanceof Report.Script script && script.event() instanceof Logged.Lines lines) {
             numbers.accept(lines);
         } else if (report instanceof Report.Script script && script.event() instanceof Limit now) {
-            limit = Optional.of(now.text());
+            limit = Optional.of(workerNames.in(now));
         } else if (report instanceof Report.Finished finished) {
             active = false;
             end = finished.isDeserted()
@@ -237,9 +248,12 @@ public final class LiveRun implements Consumer<Report> {
             event(incident.round(), "script finished", incident.node(), "");
             return;
         }
-        boolean isLoss = incident.kind() == Report.Incident.Kind.WORKER_LOST
-                || incident.kind() == Report.Incident.Kind.PEER_LOST;
-        if (isLoss && isVacant(incident.node())) {
+        if (incident.isLoss() && isVacant(incident.node())) {
+            return;
+        }
+        if (incident.isRemoval()) {
+            come.clear(incident.node());
+            event(incident.round(), "removed", incident.node(), "");
             return;
         }
         if (incident.kind() == Report.Incident.Kind.ASKED_AGAIN) {
@@ -251,7 +265,7 @@ public final class LiveRun implements Consumer<Report> {
             lost.clear(Math.max(0, incident.node()));
         }
         String kind = incident.kind().name().toLowerCase(Locale.ROOT).replace('_', ' ');
-        event(incident.round(), kind, incident.node(), String.valueOf(incident.detail()));
+        event(incident.round(), kind, incident.node(), workerNames.in(String.valueOf(incident.detail())));
     }
 
     /**
@@ -277,6 +291,7 @@ public final class LiveRun implements Consumer<Report> {
         event.put("round", round);
         event.put("kind", kind);
         event.put("node", node);
+        event.put("name", nameOf(node));
         event.put("detail", detail.length() > DETAIL_MAX ? detail.substring(0, DETAIL_MAX) + "…" : detail);
         events.addFirst(event);
         if (events.size() > EVENTS_MAX) {
@@ -290,13 +305,15 @@ public final class LiveRun implements Consumer<Report> {
                 .boxed()
                 .toList();
         return new Snapshot(
-                loops.recent().current(),
+                loops.now(),
                 loops.recent().secondsLeft(),
                 newestRound >= 0,
                 hosts,
                 workerNames,
                 gpus,
+                loops.paused(),
                 gone,
+                lacksNodes,
                 Optional.ofNullable(wanted),
                 limit,
                 List.copyOf(warnings));
@@ -318,7 +335,7 @@ public final class LiveRun implements Consumer<Report> {
         view.put("gossip", outline.gossip());
         view.put("active", active);
         view.put("end", end);
-        view.put("waits", wanted);
+        view.put("waits", wanted == null ? null : workerNames.in(wanted));
         view.put("rounds_per_second", known(pace()));
         view.put("stop", stop());
         view.put("hosts", hosts);
@@ -341,7 +358,7 @@ public final class LiveRun implements Consumer<Report> {
         view.put("validation_loss", known(validationLoss));
         view.put("choice", choice);
         view.put("warnings", List.copyOf(warnings));
-        view.put("loops", loops.view(newest, gpus));
+        view.put("loops", loops.view(newest, gpus, workerNames));
         view.put("logged", numbers.view());
         view.put("edges", outline.edges());
         view.put("events", new ArrayList<>(events));
@@ -391,8 +408,7 @@ public final class LiveRun implements Consumer<Report> {
 
     /** The name of the node's site, or else of its machine; null if neither is known. */
     private String nameOf(int node) {
-        WorkerNames.Name known = workerNames.byWorker().get(node);
-        return known == null ? null : known.site() == null ? known.machine() : known.site();
+        return workerNames.known(node).orElse(null);
     }
 
     static Double known(double value) {

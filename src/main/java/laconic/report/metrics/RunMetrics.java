@@ -315,7 +315,7 @@ public final class RunMetrics implements Consumer<Report> {
     private void progress(Report report) {
         active();
         recent = recent.after(Report.Script.progressIn(report));
-        loops = recent.current();
+        loops = recent.at(Report.Script.progressIn(report));
         for (int node : loops.byWorker().keySet()) {
             if (node < nodes.size()) {
                 nodes.get(node).hasWorked = true;

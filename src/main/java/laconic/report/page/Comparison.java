@@ -16,6 +16,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import laconic.node.Column;
 import laconic.node.Report.Finished.Cause;
+import laconic.node.event.Count;
 import laconic.report.directory.NumberText;
 import laconic.report.directory.Run;
 import laconic.report.directory.ValidationCsv;
@@ -81,7 +82,7 @@ public final class Comparison {
                 + (runs.size() == 1 ? " run" : " runs") + "</h1>\n<p class=\"meta\">"
                 + escape(String.join(
                         " · ", runs.stream().map(Run::method).distinct().toList())) + "</p>\n</header>\n<main>\n";
-        write("Comparison of " + runs.size() + " runs – Laconic", head, List.of(), runs, file);
+        write("Comparison of " + Count.of(runs.size(), "run") + " – Laconic", head, List.of(), runs, file);
     }
 
     /**

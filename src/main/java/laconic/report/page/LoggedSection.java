@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.SortedMap;
 import java.util.stream.IntStream;
+import laconic.node.event.WorkerNames;
 import laconic.report.directory.LoggedCsv;
 import laconic.report.directory.LoggedCurves;
 import laconic.report.directory.NumberText;
@@ -19,13 +20,12 @@ final class LoggedSection {
     private static final int POINTS_MAX = 300;
 
     private final LoggedCurves logged;
-    private final List<?> workerNames;
+    private final WorkerNames workerNames;
 
     /** The names with a curve of more than one point. The loss has its plot under "Training". */
     private final List<String> curved;
 
-    /** @param workerNames as {@link RunReport#WORKER_NAMES}; empty for none */
-    LoggedSection(LoggedCurves logged, List<?> workerNames) {
+    LoggedSection(LoggedCurves logged, WorkerNames workerNames) {
         this.logged = logged;
         this.workerNames = workerNames;
         curved = logged.byName().keySet().stream()
@@ -80,8 +80,7 @@ final class LoggedSection {
     }
 
     private String label(int worker) {
-        Object name = worker < workerNames.size() ? workerNames.get(worker) : null;
-        return "worker " + worker + (name == null ? "" : " (" + name + ")");
+        return workerNames.label(worker);
     }
 
     private static List<Map.Entry<Long, Double>> finite(NavigableMap<Long, Double> curve) {

@@ -10,11 +10,14 @@ import java.util.NavigableSet;
 import java.util.TreeSet;
 import java.util.function.DoubleFunction;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import laconic.node.event.LoopProgress;
 import laconic.node.event.LoopProgress.Field;
+import laconic.node.event.Percentages;
 import laconic.node.event.Validation;
+import laconic.node.event.WorkerNames;
 import laconic.report.directory.NumberText;
 
 /** Builds the section of a run's HTML report on its training loops; empty for a run without them. */
@@ -35,15 +38,18 @@ final class LoopSection {
 
     private final List<Validation> validations;
 
-    private final List<?> names;
+    private final WorkerNames names;
 
-    /** @param names as {@link RunReport#WORKER_NAMES}; empty for none */
-    LoopSection(LoopProgress progress, List<Validation> validations, List<?> names) {
+    /** By {@link WorkerNames#label}. */
+    private final Map<String, Long> percentages;
+
+    LoopSection(LoopProgress progress, List<Validation> validations, WorkerNames names) {
         this.names = names;
         this.validations = validations;
         this.progress = progress;
         workers = progress.merged();
         stepShares = progress.shares();
+        percentages = Percentages.of(stepShares.keySet().stream().collect(Collectors.toMap(names::label, stepShares::get)));
     }
 
     boolean isEmpty() {
@@ -61,13 +67,13 @@ final class LoopSection {
                         last.accuracy(),
                         value -> NumberText.number(value > 1 ? value : 100 * value, 4) + " %")
                 + tile("Training loss", progress.atEnd().trainLoss(), value -> NumberText.number(value, 4))
-                + tile("Steps", workers.max(Field.STEP), value -> NumberText.number(value, 15))
-                + tile("Epochs", workers.max(Field.EPOCH), value -> NumberText.number(value, 3))
+                + tile("Steps", progress.atEnd().position(Field.STEP), value -> NumberText.number(value, 15))
+                + tile("Epochs", progress.atEnd().position(Field.EPOCH), value -> NumberText.number(value, 3))
                 + tile("Samples per second", workers.sum(Field.SAMPLES_PER_S), value -> NumberText.quantity(value, ""))
                 + tile("Tokens per second", workers.sum(Field.TOKENS_PER_S), value -> NumberText.quantity(value, ""))
                 + tile("Workers train", workers.mean(Field.TRAIN_SHARE), value -> percent(value) + " of the time")
-                + tile("Sync interval", workers.turn(), value -> measure(value, "steps"))
-                + tile("Busiest worker sends", workers.max(Field.SENT_MBIT_PER_S), value -> measure(value, "Mbit/s"));
+                + tile("Sync interval", workers.turn(), LoopSection::steps)
+                + tile("Busiest worker sends", workers.max(Field.SENT_MBIT_PER_S), LoopSection::rate);
     }
 
     private static String tile(String label, double value, DoubleFunction<String> text) {
@@ -97,7 +103,7 @@ final class LoopSection {
         html.append("<section id=\"workers\"><h2>Workers</h2>\n");
         workers.findings().values().stream()
                 .limit(FINDINGS_MAX)
-                .forEach(each -> html.append("<p class=\"finding\">%s</p>\n".formatted(escape(each))));
+                .forEach(each -> html.append("<p class=\"finding\">%s</p>\n".formatted(escape(names.in(each)))));
         html.append(hasMany() ? "<details><summary>All " + workers.lines().size() + " workers</summary>\n" : "");
         html.append("""
                 <div class="scroll"><table>
@@ -163,7 +169,7 @@ final class LoopSection {
         return """
                 <tr><th scope="row">%s</th><td>%s</td>%s<td><div class="bar">%s%s%s</div></td><td>%s</td>%s<td>%s</td><td>%s</td><td>%s</td></tr>
                 """.formatted(
-                        escape(numberAndName(line.worker())),
+                        escape(names.label(line.worker())),
                         workers.isDealt() ? stepShare(line.worker()) : NumberText.number(line.get(Field.STEP), 15),
                         cell(NumberText.duration(line.get(Field.STEP_S)), workers.isSlow(line)),
                         bar("train", line.get(Field.TRAIN_SHARE)),
@@ -171,8 +177,8 @@ final class LoopSection {
                         bar("peers", line.get(Field.PEER_WAIT_SHARE)),
                         percent(line.get(Field.TRAIN_SHARE)),
                         cell(percent(line.get(Field.LINK_BUSY_SHARE)), workers.hasSlowLink(line)),
-                        measure(line.get(Field.SENT_MBIT_PER_S), "Mbit/s"),
-                        measure(line.get(Field.TURN_STEPS), "steps"),
+                        rate(line.get(Field.SENT_MBIT_PER_S)),
+                        steps(line.get(Field.TURN_STEPS)),
                         measure(1000 * line.get(Field.ROUND_TRIP_S), "ms"));
     }
 
@@ -182,11 +188,15 @@ final class LoopSection {
 
     private String stepShare(int worker) {
         double share = stepShares.getOrDefault(worker, 0.0);
-        return hasMany() ? NumberText.number(100 * share, 2) + " %" : percent(share);
+        return hasMany() ? NumberText.number(100 * share, 2) + " %" : percentages.getOrDefault(names.label(worker), 0L) + " %";
     }
 
-    private String numberAndName(int worker) {
-        return worker + (worker < names.size() && names.get(worker) != null ? " (" + names.get(worker) + ")" : "");
+    private static String steps(double count) {
+        return measure(count, NumberText.number(count, 3).equals("1") ? "step" : "steps");
+    }
+
+    private static String rate(double megabits) {
+        return megabits > 0 && megabits < 0.01 ? NumberText.quantity(1e6 * megabits, "bit/s") : measure(megabits, "Mbit/s");
     }
 
     private static String measure(double value, String unit) {
@@ -279,7 +289,7 @@ final class LoopSection {
                     .toList();
             if (!known.isEmpty()) {
                 List<Point> points = points(thinned(known), absences(lines), x, y);
-                curves.add(Plot.curve("worker " + numberAndName(worker), points, Point::x, Point::y));
+                curves.add(Plot.curve(names.label(worker), points, Point::x, Point::y));
             }
         });
         return curves;

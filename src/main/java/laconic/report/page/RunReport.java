@@ -15,6 +15,7 @@ import laconic.node.Column;
 import laconic.node.Row;
 import laconic.node.event.LoopProgress;
 import laconic.node.event.Validation;
+import laconic.node.event.WorkerNames;
 import laconic.report.directory.ExperimentFile;
 import laconic.report.directory.LoggedCurves;
 import laconic.report.directory.LossRises;
@@ -44,15 +45,19 @@ public final class RunReport {
     /** For a run without logged numbers. */
     public static void write(Run run, LoopProgress progress, List<Validation> validations, Path file)
             throws IOException {
-        write(run, progress, validations, LoggedCurves.NONE, file);
+        write(run, progress, WorkerNames.NONE, validations, LoggedCurves.NONE, file);
     }
 
     /** Writes the self-contained page atomically. */
     public static void write(
-            Run run, LoopProgress progress, List<Validation> validations, LoggedCurves numbers, Path file)
+            Run run,
+            LoopProgress progress,
+            WorkerNames names,
+            List<Validation> validations,
+            LoggedCurves numbers,
+            Path file)
             throws IOException {
         List<Run> runs = List.of(run);
-        List<?> names = run.summary().get(WORKER_NAMES) instanceof List<?> known ? known : List.of();
         LoopSection loops = new LoopSection(progress, validations, names);
         LoggedSection logged = new LoggedSection(numbers, names);
         String body = header(run, loops)

@@ -2,13 +2,17 @@ package laconic.report.terminal;
 
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import laconic.node.event.LoopProgress;
 import laconic.node.event.LoopProgress.Field;
+import laconic.node.event.Percentages;
 import laconic.node.event.WorkerNames;
 import laconic.report.Units;
 
@@ -39,16 +43,24 @@ public final class LoopText {
                 : String.join(", ", names.subList(0, NAMED_MAX)) + " and " + (names.size() - NAMED_MAX) + " more";
     }
 
-    /** The end of a progress line. {@code seconds} has each worker that stands still. */
-    static String still(Map<Integer, Double> seconds) {
+    /** The end of a progress line. {@code seconds} has each worker that takes no step. */
+    static String still(Map<Integer, Double> seconds, Set<Integer> evaluating) {
+        Map<Integer, Double> busy = new TreeMap<>(seconds);
+        busy.keySet().retainAll(evaluating);
+        Map<Integer, Double> idle = new TreeMap<>(seconds);
+        idle.keySet().removeAll(evaluating);
+        return since(busy, "been evaluating") + since(idle, "taken no step");
+    }
+
+    private static String since(Map<Integer, Double> seconds, String what) {
         if (seconds.size() >= NAMED_MAX) {
             List<String> numbers =
                     seconds.keySet().stream().map(String::valueOf).toList();
-            return "  workers " + listed(numbers) + " have taken no step for "
+            return "  workers " + listed(numbers) + " have " + what + " for "
                     + Units.seconds(Collections.min(seconds.values()));
         }
         return seconds.entrySet().stream()
-                .map(each -> "  worker " + each.getKey() + " has taken no step for " + Units.seconds(each.getValue()))
+                .map(each -> "  worker " + each.getKey() + " has " + what + " for " + Units.seconds(each.getValue()))
                 .collect(Collectors.joining());
     }
 
@@ -68,22 +80,30 @@ public final class LoopText {
                 parts,
                 sent < 0.001 ? "under 0.001 Mbit/s" : (sent < 0.01 ? "%.3f" : sent < 10 ? "%.2f" : "%.0f") + " Mbit/s",
                 sent);
-        if (!shares.isEmpty() && shares.size() <= SHARES_MAX) {
-            boolean areNamed = shares.keySet().stream().allMatch(worker -> names.of(worker) != null)
-                    && shares.keySet().stream().map(names::of).distinct().count() == shares.size();
-            parts.add(shares.entrySet().stream()
-                    .map(each -> (areNamed ? names.of(each.getKey()) : each.getKey()) + ": "
-                            + Math.round(100 * each.getValue()) + "%")
-                    .collect(Collectors.joining(" ", areNamed ? "steps by " : "steps by worker ", "")));
-        } else if (!shares.isEmpty()) {
-            parts.add(String.format(
-                    Locale.ROOT,
-                    "steps by %d workers: %.1f%% to %.1f%%",
-                    shares.size(),
-                    100 * Collections.min(shares.values()),
-                    100 * Collections.max(shares.values())));
+        if (!shares.isEmpty()) {
+            parts.add(shares(shares, names));
         }
         return parts;
+    }
+
+    private static String shares(Map<Integer, Double> byWorker, WorkerNames names) {
+        Map<String, Double> shares = new LinkedHashMap<>(names.sum(byWorker));
+        boolean areNamed = !shares.isEmpty();
+        if (!areNamed) {
+            byWorker.forEach((worker, share) -> shares.put(worker.toString(), share));
+        }
+        if (shares.size() > SHARES_MAX) {
+            return String.format(
+                    Locale.ROOT,
+                    "steps by %d %s: %.1f%% to %.1f%%",
+                    shares.size(),
+                    areNamed ? "machines" : "workers",
+                    100 * Collections.min(shares.values()),
+                    100 * Collections.max(shares.values()));
+        }
+        return Percentages.of(shares).entrySet().stream()
+                .map(each -> each.getKey() + ": " + each.getValue() + "%")
+                .collect(Collectors.joining(" ", areNamed ? "steps by " : "steps by worker ", ""));
     }
 
     /** Step, epoch and losses, which stay true while the loops stand still. {@code loss} is that of the last evaluation; NaN for none. */

@@ -82,6 +82,8 @@ public final class ProgressLine implements Consumer<Report> {
     /** Those of them that have had an accident since the last progress. Their steps are failed trials. */
     private final Set<Integer> failed = new HashSet<>();
 
+    private final Set<Integer> evaluating = new HashSet<>();
+
     /** The loops' progress of the last line. A permanent line is not printed twice. */
     private LoopProgress shownLoops = LoopProgress.NONE;
 
@@ -92,6 +94,7 @@ public final class ProgressLine implements Consumer<Report> {
     private List<String> awaited = List.of();
     private String nodeName = "worker";
     private boolean onlyLoops;
+    private boolean isReplay;
     private boolean line;
     private Report.Incident declined;
     private boolean declinePrinted;
@@ -154,7 +157,19 @@ public final class ProgressLine implements Consumer<Report> {
 
     @Override
     public synchronized void accept(Report report) {
+        if (report instanceof Report.Script script && script.event() instanceof RunEvent.Replay replay) {
+            isReplay = replay.isOn();
+        }
+        if (isReplay && (report instanceof Report.Script || report instanceof Report.Incident)) {
+            return; // The run may go on from an earlier step, and with other numbers for its machines.
+        }
         if (report instanceof Report.Script script) {
+            if (script.event() instanceof RunEvent.Evaluates it) {
+                evaluating.remove(script.worker());
+                if (it.isOn()) {
+                    evaluating.add(script.worker());
+                }
+            }
             names = script.event() instanceof WorkerNames now ? now : names;
             validationLoss = script.event() instanceof Validation now ? now.loss() : validationLoss;
             awaited = script.event() instanceof RunEvent.Awaited now ? now.names() : awaited;
@@ -194,7 +209,9 @@ public final class ProgressLine implements Consumer<Report> {
             }
             case Report.Incident incident -> {
                 declined = declined == null && incident.kind() == Report.Incident.Kind.DECLINED ? incident : declined;
-                if (incident.kind() == Report.Incident.Kind.ASKED_AGAIN) {
+                if (incident.isLoss()) {
+                    evaluating.remove(incident.node());
+                } else if (incident.kind() == Report.Incident.Kind.ASKED_AGAIN) {
                     onStalledRound(incident);
                 }
                 return;
@@ -215,7 +232,8 @@ public final class ProgressLine implements Consumer<Report> {
                     : readLoops(seconds(now));
         }
         boolean hasNews = !loops.lines().isEmpty() && (terminal || reported != shownLoops);
-        if (now - shown >= interval(now) && (hasNews || !onlyLoops)) {
+        boolean isTime = now - shown >= interval(now) || terminal && report instanceof Report.Script;
+        if (isTime && (hasNews || !onlyLoops)) {
             shown = now;
             shownLoops = reported;
             show(seconds(now));
@@ -283,10 +301,11 @@ public final class ProgressLine implements Consumer<Report> {
         String aside = setAside.stream()
                 .map(each -> "  worker " + each + " is set aside")
                 .collect(Collectors.joining());
-        String still = names.in(LoopText.still(stillFor) + aside);
+        String still = names.in(LoopText.still(stillFor, evaluating) + aside);
         List<String> parts = LoopText.position(reported, now, evaluatedLoss());
         if (reported.lines().stream().allMatch(each -> each.isStillAfter(ofAll))) {
-            parts.add(reported.position(Field.DONE) >= 1 ? "last exchange or evaluation for " : "no step for ");
+            String pause = evaluating.isEmpty() ? "no step for " : "evaluation for ";
+            parts.add(reported.position(Field.DONE) >= 1 ? "last exchange or evaluation for " : pause);
             String whom = awaited.isEmpty() ? "" : names.in(", waiting for " + LoopText.listed(awaited));
             return new Reading(String.join("  ", parts) + Units.seconds(ofAll) + whom + still, true, awaited);
         }

@@ -19,6 +19,7 @@ import laconic.experiment.Experiment;
 import laconic.experiment.trial.Trial;
 import laconic.method.GossipMethod;
 import laconic.method.ServerMethod;
+import laconic.node.event.Count;
 import laconic.report.JsonLine;
 import laconic.simulator.Simulation;
 import laconic.simulator.check.FaultShrinker;
@@ -232,7 +233,7 @@ public record SeedSweep(
                 .shrunk(new FaultShrinker.Case(failed.faults(), failed.stop().rounds()));
         Path file = Path.of("runs", "failed-" + failed.methodName() + "-" + found.seed + ".conf");
         String command = "./laconic simulate " + file + " --seeds " + found.seed + ".." + found.seed;
-        out.println("shrunk to " + least.rounds() + " rounds with faults "
+        out.println("shrunk to " + Count.of(least.rounds(), "round") + " with faults "
                 + least.faults().text());
         out.println("again: " + command);
         Files.createDirectories(file.getParent());

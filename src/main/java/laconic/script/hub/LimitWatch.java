@@ -38,18 +38,22 @@ final class LimitWatch {
 
     private static final int NOBODY = -1;
 
+    private static final String TRANSFER =
+            "An exchange takes %4$s ms. Its bits need %9$s ms at the %6$s Mbit/s that were measured at the start. ";
+
+    /** A sentence gives its figures, and says what they cannot show. */
     private enum Cause {
         STEPS(
                 "Only the script's steps limit this run, because the exchange keeps up with them: add machines, or take faster ones."),
-        PROCESSOR("The processor limits this run: leave more cores to Laconic, above all where the model is served, "
-                + "or let more machines serve it with --listen."),
-        FIRST_LINK("The first machine's link limits this run, unless it can carry far more than %2$s Mbit/s: "
+        PROCESSOR("An exchange takes %4$s ms, and the links explain only %5$s ms of that. If the processors are busy, "
+                + "leave more cores to Laconic, or let more machines serve the model with --listen."),
+        FIRST_LINK(TRANSFER + "The first machine's link then carried %2$s Mbit/s. If that is all it can, "
                 + "open ports on more machines with --listen, or begin on a machine with a faster link."),
-        SLOW_LINK("The link to worker %1$s limits this run: give that machine a faster link, or leave it out."),
-        LINKS(
-                "The links between the machines limit this run, and no single one stands out: get faster links, or train fewer parameters."),
-        ROUND_TRIP(
-                "The round trip of %3$s ms limits this run: take machines that are nearer to each other, or larger batches.");
+        SLOW_LINK("The link to worker %1$s is busy for %7$s %% of the time, and the others for %8$s %%. "
+                + "Unless that machine is overloaded, give it a faster link, or leave it out."),
+        LINKS(TRANSFER + "If the links can carry no more, only faster links or fewer trained parameters shorten it."),
+        ROUND_TRIP("An exchange takes %4$s ms, and its largest part is the round trip of %3$s ms: "
+                + "take machines that are nearer to each other, or larger batches.");
 
         private final String words;
 
@@ -97,9 +101,21 @@ final class LimitWatch {
         MeasuredLinks rates = links.values().iterator().next();
         verdict(workers, round, rates).filter(this::takesLead).ifPresent(verdict -> {
             announced = verdict;
-            double carried = carriedByFirst(rates);
+            LoopProgress.Line own = workers.lines().stream()
+                    .filter(line -> line.worker() == verdict.worker)
+                    .findFirst()
+                    .orElseGet(LoopProgress.Line::new);
+            double transfer = transfer(round, rates);
             String text = verdict.cause.words.formatted(
-                    verdict.worker, rounded(carried / 1e6), rounded(1e3 * rates.roundTrip()));
+                    verdict.worker,
+                    rounded(carriedByFirst(rates) / 1e6),
+                    rounded(1e3 * rates.roundTrip()),
+                    rounded(1e3 * round.seconds()),
+                    rounded(1e3 * (transfer + rates.roundTrip())),
+                    rounded(rates.slowest() / 1e6),
+                    Math.round(100 * own.get(Field.LINK_BUSY_SHARE)),
+                    Math.round(100 * workers.medianOfOthers(own, Field.LINK_BUSY_SHARE)),
+                    rounded(1e3 * transfer));
             events.accept(new Limit(verdict.cause.name().toLowerCase(Locale.ROOT), text));
         });
     }
@@ -128,7 +144,7 @@ final class LimitWatch {
         if (round.keepsUp()) {
             return Optional.of(new Verdict(Cause.STEPS, NOBODY));
         }
-        double transfer = workersOnLink(round.onlyHost()) * round.bits() / rates.slowest();
+        double transfer = transfer(round, rates);
         double processors = round.seconds() - transfer - rates.roundTrip();
         boolean isOfLinks = transfer >= Math.max(processors, rates.roundTrip());
         // A slow uplink is always busy, but holds nobody up.
@@ -147,6 +163,10 @@ final class LimitWatch {
         return Optional.of(new Verdict(isOfLinks ? ofLinks : other, NOBODY));
     }
 
+    private double transfer(ChosenRound round, MeasuredLinks rates) {
+        return workersOnLink(round.onlyHost()) * round.bits() / rates.slowest();
+    }
+
     /** The workers beside the only server use no link. */
     private boolean usesLink(Host host, int onlyHost) {
         return host != null && !host.equals(hosts.get(onlyHost));
@@ -161,11 +181,13 @@ final class LimitWatch {
                 .orElse(0);
     }
 
+    /** The link of a machine that has just returned has carried the whole model. */
     private static boolean standsOut(LoopProgress.Line line, LoopProgress workers) {
-        return line.get(Field.LINK_BUSY_SHARE) > BUSIER * workers.medianOfOthers(line, Field.LINK_BUSY_SHARE);
+        return line.isWarm()
+                && line.get(Field.LINK_BUSY_SHARE) > BUSIER * workers.medianOfOthers(line, Field.LINK_BUSY_SHARE);
     }
 
     private static String rounded(double value) {
-        return String.format(Locale.ROOT, value < 10 ? "%.2g" : "%.0f", value);
+        return String.format(Locale.ROOT, value < 0.1 ? "%.3f" : value < 9.95 ? "%.2g" : "%.0f", value);
     }
 }

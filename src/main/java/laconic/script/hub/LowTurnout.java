@@ -3,6 +3,7 @@ package laconic.script.hub;
 import java.util.Arrays;
 import java.util.Optional;
 import laconic.node.Report;
+import laconic.node.event.Count;
 import laconic.node.event.Fault;
 
 /** Counts the rounds in which at most half of the workers have trained. The model then follows the data of these few. */
@@ -31,8 +32,8 @@ final class LowTurnout {
         if (count == 0) {
             return Optional.empty();
         }
-        return Optional.of("At most half of the workers trained in " + count + " of " + rounds
-                + " rounds, first in round "
+        return Optional.of("At most half of the workers trained in " + count + " of " + Count.of(rounds, "round")
+                + ", first in round "
                 + first.round() + " (only "
                 + Fault.names(
                         Arrays.stream(first.responders()).distinct().boxed().toList())

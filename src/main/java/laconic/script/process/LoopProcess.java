@@ -43,6 +43,7 @@ final class LoopProcess {
         published.onDeparted = this::onLastReport;
         process.onDisconnect = () -> {
             training = false;
+            published.setEvaluates(false);
             if (process.source.endsMachine()) {
                 departing = true;
             }
@@ -50,7 +51,8 @@ final class LoopProcess {
         };
         process.timeout.onSilence(how -> {
             if (training) {
-                published.notices.add(new RunEvent.Remark("Worker " + worker + " has taken no step " + how + "."));
+                String what = published.evaluates() ? " has been evaluating " : " has taken no step ";
+                published.notices.add(new RunEvent.Remark("Worker " + worker + what + how + "."));
             }
         });
     }

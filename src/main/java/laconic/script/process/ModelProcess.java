@@ -232,7 +232,7 @@ public final class ModelProcess implements AutoCloseable {
                 return attempt.run();
             } catch (IOException | ProcessGoneException e) {
                 why = e.getMessage();
-                LOG.warn("{} when asked for {}", why, scriptRequest);
+                LOG.warn("{} {}", why, scriptRequest.occasion());
                 errors.onProcessLost(source, why);
                 disconnect(true);
             } catch (ProcessException e) {
@@ -244,7 +244,7 @@ public final class ModelProcess implements AutoCloseable {
             }
         }
         throw new ProcessException(
-                why + ", " + (RESTARTS + 1) + " times in a row when asked for " + scriptRequest, source.output());
+                why + ", " + (RESTARTS + 1) + " times in a row " + scriptRequest.occasion(), source.output());
     }
 
     private void onError(ProcessException error) {

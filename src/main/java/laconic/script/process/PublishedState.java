@@ -69,6 +69,7 @@ final class PublishedState {
     /** Until the node takes them. */
     final AtomicReference<Logged> logged = new AtomicReference<>(Logged.NONE);
 
+    private volatile boolean evaluates;
     private volatile String earlyEnd;
     private volatile Tally tally;
     private volatile String siteName;
@@ -129,6 +130,8 @@ final class PublishedState {
             tally = JSON.convertValue(fields.get("tally"), Tally.class);
         } else if (fields.has("accident")) {
             notices.add(new RunEvent.Accident(fields.get("is_set_aside").booleanValue()));
+        } else if (fields.has("evaluates")) {
+            setEvaluates(fields.get("evaluates").asBoolean());
         } else if (fields.has("jump")) {
             if (checkpoints.onJump(fields.get("jump").longValue())) {
                 onFirstJump.run();
@@ -176,6 +179,17 @@ final class PublishedState {
             }
         }
         return new Logged(all);
+    }
+
+    boolean evaluates() {
+        return evaluates;
+    }
+
+    void setEvaluates(boolean isOn) {
+        if (isOn != evaluates) {
+            evaluates = isOn;
+            notices.add(new RunEvent.Evaluates(isOn));
+        }
     }
 
     void markBusy() {

@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalInt;
+import laconic.node.event.Count;
 import laconic.script.channel.JsonChannel;
 
 /** A request to a script's process: compute a gradient, take local steps, evaluate or export. {@code toString} names it in errors. */
@@ -12,6 +13,11 @@ public sealed interface ScriptRequest {
 
     /** The JSON fields on the channel. {@code do} is the request's name. */
     Map<String, Object> fields();
+
+    /** Completes a sentence such as "the script was killed". */
+    default String occasion() {
+        return "when asked for " + this;
+    }
 
     /** The binary data after the JSON line. */
     default byte[] bytes() {
@@ -80,8 +86,12 @@ public sealed interface ScriptRequest {
 
         @Override
         public String toString() {
-            return (count == 1 ? "the local step" : count + " local steps") + " of worker " + worker + " in round "
-                    + round;
+            return Count.of(count, "step") + " of worker " + worker + " in round " + round;
+        }
+
+        @Override
+        public String occasion() {
+            return "while worker " + worker + " trained in round " + round;
         }
     }
 

@@ -44,6 +44,7 @@
  *
  * {progress, copy: "read", range}, {progress, copy: "write", range}
  * {progress, steps, trained, waited, copied, held, samples, tokens, loss}; the round's figures, as far as known
+ *     {…, evaluates}: 1 when an evaluation has lasted for seconds, and 0 after it
  *     {…, step, epoch, done, validation_loss}; in the same line or alone: the loop's position
  * {progress, validated: step, loss}; a trainer's evaluation, also after the reply to {@code end}
  * {progress, unsaved: a sentence}; the script cannot write this machine's copy of the result

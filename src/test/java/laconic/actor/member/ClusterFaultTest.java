@@ -320,7 +320,7 @@ class ClusterFaultTest {
                 null);
         assertThatThrownBy(() -> ClusterMember.start(lonely, "test", this::assemble))
                 .isInstanceOf(ClusterException.class)
-                .hasMessageStartingWith("no cluster let this member in within 0 s")
+                .hasMessageStartingWith("no cluster let this machine in within 0 s")
                 .extracting(e -> ((ClusterException) e).exitCode())
                 .isEqualTo(ClusterException.NOT_FINISHED);
     }

@@ -32,7 +32,7 @@ class JoinDiagnosisTest {
     void aServerThatStaysSilentCannotConnectBack() throws IOException {
         try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getByName("127.0.0.1"))) {
             String seed = "127.0.0.1:" + silent.getLocalPort();
-            Finding waiting = Finding.waiting(seed + " listens, and has not let this member in yet");
+            Finding waiting = Finding.waiting(seed + " listens, and has not let this machine in yet");
 
             assertThat(ofRemote.probe(seed, OWN, 100 * SECOND, false)).isEqualTo(waiting);
             assertThat(ofRemote.probe(seed, OWN, 129 * SECOND, false)).isEqualTo(waiting);

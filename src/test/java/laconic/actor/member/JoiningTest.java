@@ -131,8 +131,7 @@ class JoiningTest {
                         ALL_AT_ONCE))
                 .isInstanceOf(ClusterException.class)
                 .hasMessageStartingWith(
-                        "no cluster let this member in within 10 s; the cluster knows this member,"
-                                + " and lets it in when all others have heard of it, which after a restart takes a while; unreachable: none")
+                        "no cluster let this machine in within 10 s; the other machines have not all accepted this one yet")
                 .extracting(e -> ((ClusterException) e).exitCode())
                 .isEqualTo(ClusterException.NOT_FINISHED);
     }

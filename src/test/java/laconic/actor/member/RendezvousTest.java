@@ -75,7 +75,7 @@ class RendezvousTest {
         assertThatThrownBy(() -> start(alone))
                 .isInstanceOf(ClusterException.class)
                 .hasMessageStartingWith(
-                        "no cluster let this member in within 0 s; service laconic by config has 1 contact points,"
+                        "no cluster let this machine in within 0 s; service laconic by config has 1 contact points,"
                                 + " 2 are needed to begin a cluster")
                 .extracting(e -> ((ClusterException) e).exitCode())
                 .isEqualTo(ClusterException.NOT_FINISHED);

@@ -56,6 +56,6 @@ class LeavingHostTest extends RecordedEffects {
         members("a");
         tick(60);
 
-        assertThat(done).endsWith("only 1 of 2 members have come within 3600 s");
+        assertThat(done).endsWith("only 1 of 2 machines came within 3600 s");
     }
 }

@@ -2,6 +2,7 @@ package laconic.job.status;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
 import java.io.ByteArrayInputStream;
@@ -34,7 +35,7 @@ class StatusMakerTest {
     private static StatusMaker maker(List<String> removed, String... others) {
         List<Attendee> here = new ArrayList<>(List.of(attendee("north", RunStatus.Role.LEADER)));
         Stream.of(others).forEach(name -> here.add(attendee(name, RunStatus.Role.WORKER)));
-        return new StatusMaker("train", here, removed, List.of());
+        return new StatusMaker("train", here, removed, List.of(), Map.of());
     }
 
     private static Attendee attendee(String name, RunStatus.Role role) {
@@ -136,7 +137,11 @@ class StatusMakerTest {
         Attendee returning =
                 new Attendee("oslo", 0, "oslo", "127.0.0.1", RunStatus.Role.WORKER, true, true, endpoint -> false);
         var maker = new StatusMaker(
-                "train", List.of(attendee("north", RunStatus.Role.LEADER), returning), List.of("lima"), List.of());
+                "train",
+                List.of(attendee("north", RunStatus.Role.LEADER), returning),
+                List.of("lima"),
+                List.of(),
+                Map.of());
 
         assertThat(maker.of(training(0)).machines())
                 .extracting("name", "state")
@@ -146,10 +151,42 @@ class StatusMakerTest {
 
     @Test
     void belowItsQuorumARunWaitsForTheLostMachines() {
-        RunStatus status = maker(List.of()).of(training(0));
+        TermView term = training(0);
+        assertThat(maker(List.of()).of(term).state()).isEqualTo(RunStatus.State.TRAINING);
+
+        run.lacksNodes(true);
+        RunStatus status = maker(List.of()).of(term);
 
         assertThat(status.state()).isEqualTo(RunStatus.State.WAITING);
         assertThat(status.waitsFor()).isEqualTo("lima, oslo");
+    }
+
+    @Test
+    void aMachineThatInstallsHasARow() {
+        List<Attendee> here = List.of(attendee("north", RunStatus.Role.LEADER));
+        var maker = new StatusMaker("train", here, List.of(), List.of(), Map.of("lima", "installing its packages"));
+
+        assertThat(StatusText.lines(maker.of(term(List.of(), null, false))))
+                .contains("  preparing lima: installing its packages")
+                .anyMatch(line -> line.matches("  lima +- +worker +preparing .*"));
+    }
+
+    /** Oslo evaluates from 5 s on, so no round ends. The others go on, with five steps a second together. */
+    @Test
+    void theStepIsThatOfTheNewestReportAlsoWithoutANewRound() {
+        training(0, 1, 2);
+        for (int seconds : List.of(5, 20)) {
+            String lines = "%d,0,%d,,,,1,,,0.5,1,0,0,0,%d,,,0.5\n%1$d,2,24,,,,1,,,0.5,1,0,0,0,%3$d,,,0.5\n";
+            run.accept(new Report.Script(
+                    3, 1, LoopProgress.parse(lines.formatted(seconds, 5 * seconds, seconds == 5 ? 5 : 0))));
+        }
+
+        RunStatus status = maker(List.of(), "oslo").of(term(List.of(), MOVING, false));
+
+        assertThat(status.step()).isEqualTo(100);
+        assertThat(StatusText.lines(status)).anyMatch(line -> line.matches("  oslo .* 24 \\(paused\\) +50 % .*"));
+        assertThat(status.workerOf("oslo")).isEqualTo(2);
+        assertThatThrownBy(() -> status.workerOf("olso")).hasMessageEndingWith("its machines are north, oslo");
     }
 
     @Test
@@ -175,14 +212,15 @@ class StatusMakerTest {
 
     @Test
     void aMachineWithoutATermNamesNoLeader() {
-        var maker = new StatusMaker("train", List.of(attendee("oslo", RunStatus.Role.STANDBY)), List.of(), List.of());
+        var maker = new StatusMaker(
+                "train", List.of(attendee("oslo", RunStatus.Role.STANDBY)), List.of(), List.of(), Map.of());
 
-        RunStatus status = maker.withoutTerm(Optional.of("a majority"));
+        RunStatus status = maker.withoutTerm(Optional.of("a majority"), false);
 
         assertThat(status.leader()).isNull();
         assertThat(status.waitsFor()).isEqualTo("a leader: a majority");
         assertThat(status.machines()).extracting("name").containsExactly("oslo");
-        assertThat(maker.withoutTerm(Optional.empty()).waitsFor()).isEqualTo("an answer of its leader");
+        assertThat(maker.withoutTerm(Optional.empty(), false).waitsFor()).isEqualTo("an answer of its leader");
     }
 
     @Test
@@ -264,7 +302,7 @@ class StatusMakerTest {
                 List.of(attendee("north", RunStatus.Role.LEADER), attendee("lima", RunStatus.Role.WORKER));
 
         RunStatus status =
-                new StatusMaker("train", leaving, List.of(), refusals.update(leaving)).of(term(List.of(), null, false));
+                new StatusMaker("train", leaving, List.of(), refusals.update(leaving), Map.of()).of(term(List.of(), null, false));
 
         assertThat(status.waitsFor()).isEqualTo("2 more of its 3 machines");
         assertThat(status.json())

@@ -22,7 +22,9 @@ class WorkerNamesTest {
             Peer 0 cannot write a checkpoint.     | Peer 0 (gpu-a) cannot write a checkpoint.
             It was lost with worker 1.            | It was lost with Lima $1.
             worker 10 and worker-1.state          | worker 10 and worker-1.state
-            workers 0, 1                          | workers 0, 1
+            workers 0, 1 and 2                    | workers 0 (gpu-a), 1 (Lima $1) and 2
+            workers 2, 3, 4 and 1 more            | workers 2, 3, 4 and 1 more
+            gpu-a, which ran worker 0, has left   | gpu-a, which ran worker 0, has left
             the machine at b runs worker 1 again  | the machine at b runs worker 1 again
             """)
     void aSingleWorkerGetsItsNameOnce(String plain, String named) {
@@ -34,6 +36,22 @@ class WorkerNamesTest {
     void theNameOfAMachineThatHasAllWorkersSaysNothing() {
         WorkerNames names = new WorkerNames(Map.of(0, new Name("a", null), 1, new Name("a", null)));
         assertThat(names.in("Worker 1 is slow.")).isEqualTo("Worker 1 is slow.");
+    }
+
+    @Test
+    void aMachineHasTheSharesOfAllItsWorkers() {
+        var names = new WorkerNames(Map.of(0, new Name("a", null), 1, new Name("a", null), 2, new Name("b", null)));
+        assertThat(names.sum(Map.of(0, 0.25, 1, 0.25, 2, 0.5))).isEqualTo(Map.of("a", 0.5, "b", 0.5));
+        assertThat(names.label(1)).isEqualTo("worker 1 (a)");
+        assertThat(names.label(2)).isEqualTo("b");
+    }
+
+    @Test
+    void percentagesAddUpToAHundred() {
+        assertThat(Percentages.of(Map.of("a", 0.336, "b", 0.337, "c", 0.327)))
+                .isEqualTo(Map.of("a", 33L, "b", 34L, "c", 33L));
+        assertThat(Percentages.of(Map.of("a", 1 / 3.0, "b", 1 / 3.0, "c", 1 / 3.0)))
+                .isEqualTo(Map.of("a", 34L, "b", 33L, "c", 33L));
     }
 
     @Test

@@ -72,6 +72,15 @@ class ProgressLineTest {
     }
 
     @Test
+    void theStepsOfAnEarlierServerAreNotShown() {
+        progress.accept(new Report.Script(0, 0, new RunEvent.Replay(true)));
+        after(10, 630, 5, 0.05);
+        progress.accept(new Report.Script(0, 0, new RunEvent.Replay(false)));
+
+        assertThat(progress.reading()).isEmpty();
+    }
+
+    @Test
     void aTurnThatIsLongerThanTheRunIsNotShown() {
         assertThat(after(5, 5, 5, 1)).contains("640 samples/s").doesNotContain("sync every");
         assertThat(after(10, 10, 5, 1)).contains("sync every 9 steps");
@@ -101,6 +110,9 @@ class ProgressLineTest {
         assertThat(progress.ofLoops(0))
                 .startsWith("step 80  loss 0.5000 ")
                 .endsWith("0: 100% 1: 0%  worker 1 has taken no step for 15 s");
+
+        progress.accept(new Report.Script(1, 0, new RunEvent.Evaluates(true)));
+        assertThat(progress.ofLoops(0)).endsWith("0: 100% 1: 0%  worker 1 has been evaluating for 15 s");
     }
 
     /** Worker 1 has steps only in the windows of its failed trial at 10 s, and of its healthy trial at 30 s. */

@@ -65,7 +65,7 @@ class LimitWatchTest {
     void aBusierLinkIsNamed() {
         busy = new double[] {0.4, 0.4, 0.8, 0.4};
         assertThat(causesAfter(20)).containsExactly("slow_link");
-        assertThat(told.get(0).text()).contains("worker 2");
+        assertThat(told.get(0).text()).contains("worker 2 is busy for 80 % of the time, and the others for 40 %");
     }
 
     @Test
@@ -87,6 +87,8 @@ class LimitWatchTest {
     void severalServersGetNoAdviceAboutTheFirst() {
         onlyHost = -1;
         assertThat(causesAfter(20)).containsExactly("links");
+        assertThat(told.get(0).text())
+                .startsWith("An exchange takes 1000 ms. Its bits need 800 ms at the 10 Mbit/s that were measured");
     }
 
     @Test
@@ -100,6 +102,7 @@ class LimitWatchTest {
     void timeThatTheLinksDoNotExplainIsTheProcessors() {
         rate = 20e6;
         assertThat(causesAfter(20)).containsExactly("processor");
+        assertThat(told.get(0).text()).contains("the links explain only 420 ms");
     }
 
     @Test

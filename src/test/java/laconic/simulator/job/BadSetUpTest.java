@@ -155,7 +155,7 @@ class BadSetUpTest {
 
         Told told = run(BadSetUpTest::isPlain, late, world -> spoil(world, 1));
 
-        assertThat(told.before).contains("a0: error: only 2 of 3 members have come within 60 s");
+        assertThat(told.before).contains("a0: error: only 2 of 3 machines came within 60 s");
         assertThat(exits(told.before)).hasSize(3);
     }
 
