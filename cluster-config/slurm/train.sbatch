@@ -40,8 +40,9 @@ no_proxy=$(scontrol show hostnames | paste -sd, -),${no_proxy:-${NO_PROXY:-}}
 export no_proxy=${no_proxy%,}
 
 # A run that has no leader by now would have none the next time either. So it is not requeued.
+# The time limit would end the run anyway, so the stop is forced.
 stopped=
-trap 'if laconic stop; then stopped=yes; else scancel --signal=TERM "$SLURM_JOB_ID"; fi' USR1
+trap 'if laconic stop --force; then stopped=yes; else scancel --signal=TERM "$SLURM_JOB_ID"; fi' USR1
 trap : TERM
 
 srun --export=ALL --cpus-per-task="$SLURM_CPUS_PER_TASK" --kill-on-bad-exit=0 --wait=0 \

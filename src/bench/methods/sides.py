@@ -59,7 +59,7 @@ def _outcome(run: Path, steps: int) -> Outcome:
         ]
     choices = [line for line in (run / "experiment.conf").read_text().splitlines() if "has chosen" in line]
     return Outcome(
-        loss if loss is not None and loss < DIVERGED and summary["outcome"] == "stopped" else DIVERGED,
+        loss if loss is not None and loss < DIVERGED and summary["outcome"] == "finished" else DIVERGED,
         (summary["up_bits"] + summary["gossip_bits"]) / 8e6,
         summary["down_bits"] / 8e6,
         steps,

@@ -161,7 +161,7 @@ def test_another_machine_becomes_the_first_and_the_old_one_cannot_disturb_it(tmp
     assert result.models == 2 * [result.model_file]
     assert result.loss < task.GOOD_LOSS
     (summary,) = job.first.folder.glob("runs/*/summary.json")
-    assert json.loads(summary.read_text())["outcome"] == "stopped"
+    assert json.loads(summary.read_text())["outcome"] == "finished"
 
 
 def says(number, words):

@@ -2,6 +2,7 @@ package laconic.job;
 
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
@@ -45,6 +46,9 @@ final class Backup implements StateMachine<Backup.Event> {
 
     /** From a leader at an early end. The answer says whether the keeper has the run's training, from whichever machine. */
     record Secure(EarlyEnd end, CompletableFuture<Boolean> answer) implements Event {}
+
+    /** From a leader. The answer says whether the keeper has these removals, which then outlive all machines. */
+    record Remove(List<String> names, CompletableFuture<Boolean> answer) implements Event {}
 
     /** From a machine that is about to end. Its checkpoint may be newer than any other. */
     record SendLast(CompletableFuture<Void> answer) implements Event {}
@@ -160,6 +164,12 @@ final class Backup implements StateMachine<Backup.Event> {
             case Restore request -> inTurn(Phase.RESTORING, () -> restore(request.known()), request.answer());
             case Supply request -> inTurn(Phase.RESTORING, () -> supply(request.known()), request.answer());
             case Secure request -> inTurn(Phase.SECURING, () -> secure(request.end()), request.answer());
+            case Remove request ->
+                steps.supervise(calls.persist(
+                                "store the removal",
+                                Duration.ZERO,
+                                () -> calls.call(keeper.addRemovals(request.names())))
+                        .thenAccept(request.answer()::complete));
             case SendLast request -> inTurn(Phase.SENDING_LAST, this::sendLast, request.answer());
         }
     }

@@ -48,6 +48,14 @@ public record Job(
         }
     }
 
+    /** What a user does to continue this job after a stop. */
+    String continuation() {
+        return code.isEmpty() || !hasFixedLeader
+                ? CONTINUATION
+                : "the same laconic join on the first machine continues it; a machine with --accept-code waits for that,"
+                        + " and any other needs its command again";
+    }
+
     Rules rules() {
         return new Rules(
                 addresses.size(),

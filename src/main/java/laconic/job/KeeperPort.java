@@ -1,5 +1,6 @@
 package laconic.job;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -46,6 +47,9 @@ public interface KeeperPort {
     CompletableFuture<Void> report(KeeperStatus status);
 
     CompletableFuture<Keeper.Stock> stock();
+
+    /** Has the keeper store that the tokens of these names are revoked. Returns all names that it has. */
+    CompletableFuture<List<String>> addRemovals(List<String> names);
 
     /** A value that changes whenever this machine's checkpoint does; 0 without a checkpoint. */
     CompletableFuture<Long> lastChange(long session);

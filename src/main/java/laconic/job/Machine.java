@@ -58,8 +58,8 @@ public final class Machine implements StateMachine<Machine.Event> {
     /** A term that has yielded has released its run directory. */
     record TermClosed() implements Event {}
 
-    /** The term has begun to end or stop the run, so no standby will take over. */
-    record TermEnding() implements Event {}
+    /** Whether the term is about to end or stop the run, so that no standby will take over. A refused stop takes that back. */
+    record TermEnding(boolean whether) implements Event {}
 
     /** The term has ended the run, or could not begin. */
     record TermEnded(Ending why, boolean doesDirectoryHang) implements Event {}
@@ -253,7 +253,7 @@ public final class Machine implements StateMachine<Machine.Event> {
             case Refused refused -> onRefused(refused);
             case TermYielded yielded -> onTermYielded(yielded.hasGivenUp());
             case TermClosed _ -> onTermClosed();
-            case TermEnding _ -> isTermEnding = true;
+            case TermEnding ending -> isTermEnding = ending.whether();
             case TermEnded ended -> {
                 term = Optional.empty();
                 termEnd = Optional.of(ended.why());

@@ -24,7 +24,7 @@ final class Restoration {
 
     /**
      * Returns the newer one of the keeper's copy and {@code known}; empty if the keeper has not answered. Fails if the run has ended for good,
-     * or if the keeper's copy is damaged.
+     * or if the keeper's copy is damaged. The result has all removals that the keeper knows.
      *
      * @param trains false if this machine needs no checkpoint
      * @param statusOfRun begins each attempt
@@ -41,7 +41,8 @@ final class Restoration {
                                     status = answer;
                                     return answer.isFinal() ? Steps.done(known) : compare(known, trains);
                                 })
-                                .thenAccept(copy -> newest = copy)
+                                .thenCompose(copy -> calls.call(keeper.addRemovals(known.removed()))
+                                        .thenAccept(removed -> newest = copy.removing(removed)))
                                 .exceptionally(this::noteRefusal))
                 .thenApply(isAnswered -> {
                     if (refusal.isPresent()) {

@@ -76,11 +76,26 @@ public interface ServerPort {
     /** Whether a write of the run's results is overdue. */
     boolean isRecordingBlocked();
 
-    /** For a stop: has all workers write a checkpoint, and notes the stop. Empty without a training loop. */
+    /**
+     * Has all workers write a checkpoint, and ends nothing. After {@link KeptAtStop.Unwritable} the run trains on unharmed. Empty if nothing
+     * is written, and nothing is known to be in the way.
+     */
+    CompletableFuture<Optional<KeptAtStop>> tryCheckpoint();
+
+    /** Whether the training is complete, so that the run only waits for its scripts. */
+    boolean isFinishing();
+
+    /** Returns false if the hub has reported the run's end, so that {@link #train} will complete. Otherwise it will report none. */
+    boolean claimStop();
+
+    /** For a stop: has all workers write a checkpoint, unless they just have, and notes the stop. Empty if no checkpoint is known. */
     CompletableFuture<Optional<KeptAtStop>> checkpointAll();
 
-    /** Whether the same commands could continue the run after a stop. */
+    /** False if this machine stores no state, so that the same commands could not continue the run after a stop. */
     boolean isPersistent();
+
+    /** False until the server has been given a run. */
+    boolean hasRun();
 
     /**
      * For a stop: begins to complete the run directory with the newest model, and stops the hub.

@@ -39,10 +39,10 @@ public final class Term implements StateMachine<Term.Event> {
 
     public record Reachable(boolean lacksFirstWorker) implements Event {}
 
-    /** {@code laconic stop}. */
-    public record StopRequested(CompletableFuture<Stopped> answer) implements Event {}
+    /** {@code laconic stop}. Unless it is forced, the run trains on if no checkpoint can be written. */
+    public record StopRequested(boolean isForced, CompletableFuture<Stopped> answer) implements Event {}
 
-    /** {@code laconic remove}. The answer is whether every later leader will refuse that name's token. */
+    /** {@code laconic remove}. The answer is whether every later leader will refuse that name's token, also after the loss of all machines. */
     public record RemovalRequested(String name, CompletableFuture<Boolean> isStored) implements Event {}
 
     /** The machine with this identity leaves, because its script does not start there. */
@@ -89,7 +89,15 @@ public final class Term implements StateMachine<Term.Event> {
     }
 
     /** The answer to {@code laconic stop}. */
-    public record Stopped(String sentence, boolean lacksBackup) {}
+    public record Stopped(String sentence, Result result) {
+        public enum Result {
+            STOPPED,
+            /** The run is stopped, but only the machines have its checkpoint. */
+            LACKS_BACKUP,
+            /** The run goes on. */
+            REFUSED
+        }
+    }
 
     /** The other parts of this machine. Without a keeper it has neither a backup nor a delivery. */
     record Siblings(
@@ -97,6 +105,8 @@ public final class Term implements StateMachine<Term.Event> {
             Consumer<Voting.Event> voting,
             Optional<Consumer<Backup.Event>> backup,
             Optional<Consumer<Delivery.Event>> delivery) {}
+
+    private static final String WRITE_CHECKPOINT = "have a checkpoint written";
 
     private final Host<Event> host;
     private final Phases<Phase> phases;
@@ -127,6 +137,7 @@ public final class Term implements StateMachine<Term.Event> {
     private long checkpointRound;
     private boolean lacksFirstWorker;
     private boolean isToldToStop;
+    private boolean isTryingCheckpoint;
     private boolean lacksBackup;
 
     /** Whether {@code laconic stop} has ended the run. It is decided once, so that the advice and the keeper's status agree. */
@@ -194,7 +205,7 @@ public final class Term implements StateMachine<Term.Event> {
                 lacksFirstWorker = reachable.lacksFirstWorker();
                 keepWriter();
             }
-            case StopRequested request -> onStopRequested(request.answer());
+            case StopRequested request -> onStopRequested(request);
             case RemovalRequested request -> remove(request.name()).thenAccept(request.isStored()::complete);
             case Refused refusal -> onRefused(refusal);
             case Failed failed -> fail(Failure.shared(failed.why()));
@@ -263,11 +274,18 @@ public final class Term implements StateMachine<Term.Event> {
         if (!phases.is(Phase.STARTING) && !phases.is(Phase.SERVING)) {
             return Steps.done(false);
         }
-        terminal.notice(name + " is removed: laconic remove revokes its token");
+        if (!copy.removed().contains(name)) {
+            terminal.notice(name + " is removed: laconic remove revokes its token");
+        }
+        CompletableFuture<Boolean> isKept = siblings.backup
+                .map(backup ->
+                        lasting.<Boolean, Backup.Event>ask(backup, answer -> new Backup.Remove(List.of(name), answer)))
+                .orElse(Steps.done(true));
         CompletableFuture<Void> revoked =
                 lasting.call("store a removal", job.timeouts().disk(), server.revoke(name));
         return commit(copy.removing(List.of(name)))
                 .thenCombine(revoked, (isCommitted, done) -> isCommitted)
+                .thenCombine(isKept, Boolean::logicalAnd)
                 .exceptionally(failure -> {
                     terminal.notice("warning: " + Failure.of(failure).getMessage());
                     return false;
@@ -411,6 +429,7 @@ public final class Term implements StateMachine<Term.Event> {
         if (phases.mayEnter(Phase.YIELDING)) {
             Steps steps = phases.enter(Phase.YIELDING);
             siblings.machine.accept(new Machine.TermYielded(hasGivenUp));
+            stopRequests.forEach(each -> each.completeExceptionally(notReady()));
             server.abandon();
             steps.supervise(
                     steps.watch(server.close()).exceptionally(failure -> null).thenRun(() -> {
@@ -422,32 +441,91 @@ public final class Term implements StateMachine<Term.Event> {
 
     private void end(Ending end, CompletableFuture<Boolean> latecomers) {
         Steps steps = phases.enter(Phase.ENDING);
-        siblings.machine.accept(new Machine.TermEnding());
+        siblings.machine.accept(new Machine.TermEnding(true));
         steps.supervise(steps.watch(latecomers)
                 .thenCompose(come -> outcome(server.stopRun(end)))
                 .thenCompose(outcome -> dismissAll(outcome, end))
-                .thenRun(() -> close(end, "the run was ending already")));
+                .thenRun(() -> close(
+                        end,
+                        end.exitCode() == ExitCodes.DONE
+                                ? "the run has finished meanwhile"
+                                : "the run was ending already")));
     }
 
-    private void onStopRequested(CompletableFuture<Stopped> answer) {
+    private static Failure notReady() {
+        return new Failure(Ending.unfinished("the leader is not ready"));
+    }
+
+    private void onStopRequested(StopRequested request) {
         if (phases.is(Phase.PREPARING) || phases.is(Phase.YIELDING)) {
-            answer.completeExceptionally(new Failure(Ending.unfinished("the leader is not ready")));
+            request.answer().completeExceptionally(notReady());
             return;
         }
+        stopRequests.add(request.answer());
+        if (request.isForced() || !phases.mayEnter(Phase.STOPPING)) {
+            stopForOwner();
+        } else if (!isTryingCheckpoint) {
+            tryCheckpoint();
+        }
+    }
+
+    /** The run serves on meanwhile, so it may also end, or get another leader. */
+    private void tryCheckpoint() {
+        isTryingCheckpoint = true;
+        siblings.machine.accept(new Machine.TermEnding(true));
+        lasting.supervise(lasting.call(WRITE_CHECKPOINT, job.timeouts().checkpoint(), server.tryCheckpoint())
+                .thenCompose(kept -> lasting.until(
+                                () -> !server.isFinishing(), job.timeouts().lastTurn())
+                        .thenApply(waited -> obstacleToStop(kept)))
+                .exceptionally(failure -> Optional.of(Failure.of(failure).getMessage()))
+                .thenAccept(obstacle -> {
+                    isTryingCheckpoint = false;
+                    if (phases.mayEnter(Phase.STOPPING) && !isToldToStop) {
+                        obstacle.ifPresentOrElse(this::refuseStop, this::stopForOwner);
+                    }
+                }));
+    }
+
+    private Optional<String> obstacleToStop(Optional<KeptAtStop> kept) {
+        if (server.isFinishing()) {
+            return Optional.of("it has taken its last step, and will end when its scripts have");
+        }
+        return switch (kept.orElse(null)) {
+            case KeptAtStop.Unwritable(String error) -> Optional.of("a checkpoint cannot be written (" + error + ")");
+            case null ->
+                Optional.of("the leader's LACONIC_STATE is empty, so nothing could continue it")
+                        .filter(any -> server.hasRun() && !server.isPersistent());
+            default -> Optional.empty();
+        };
+    }
+
+    private void refuseStop(String obstacle) {
+        siblings.machine.accept(new Machine.TermEnding(false));
+        terminal.notice("warning: the run goes on in spite of laconic stop: " + obstacle);
+        answerStop(
+                "the run is not stopped, and goes on: " + obstacle + "; laconic stop --force stops it all the same",
+                Stopped.Result.REFUSED);
+    }
+
+    private void answerStop(String sentence, Stopped.Result result) {
+        stopRequests.forEach(each -> each.complete(new Stopped(sentence, result)));
+        stopRequests.clear();
+    }
+
+    private void stopForOwner() {
         terminal.notice("laconic stop ends the run");
-        stopRequests.add(answer);
         stop();
     }
 
-    /** A script writes the newest model to the run directory before it is ended. */
+    /** A script writes the newest model to the run directory before it is ended. A run that has reached its end needs no stop. */
     private void stop() {
         isToldToStop = true;
         if (phases.is(Phase.PREPARING)) {
             close(Ending.unfinished(""), "");
-        } else if (phases.mayEnter(Phase.STOPPING)) {
+        } else if (phases.mayEnter(Phase.STOPPING) && server.claimStop()) {
             Steps steps = phases.enter(Phase.STOPPING);
-            siblings.machine.accept(new Machine.TermEnding());
-            steps.supervise(attempt("have a checkpoint written", server.checkpointAll(), Optional.empty())
+            siblings.machine.accept(new Machine.TermEnding(true));
+            steps.supervise(attempt(WRITE_CHECKPOINT, server.checkpointAll(), Optional.empty())
                     .thenCompose(this::stopWith));
         }
     }
@@ -456,22 +534,36 @@ public final class Term implements StateMachine<Term.Event> {
         isByOwner = !stopRequests.isEmpty();
         kept.map(KeptAtStop::sentence).ifPresent(terminal::notice);
         boolean isWritten = kept.filter(KeptAtStop::isWritten).isPresent();
-        String cost = kept.map(each -> "; on that machine " + each.sentenceForOthers())
-                .orElse("");
-        String hint = server.isPersistent() ? ", and the run with it" + cost + "; " + advice() : "";
-        Ending why = new Ending(ExitCodes.UNFINISHED, DismissalCause.ofStop(isWritten), Wording.FIRST_STOPPED + hint);
+        DismissalCause cause = isByOwner && isWritten ? DismissalCause.REQUESTED : DismissalCause.ofStop(isWritten);
+        String reason = (isByOwner ? "laconic stop has ended the run" : Wording.FIRST_STOPPED + ", and the run with it")
+                + kept.map(each -> "; " + each.sentenceForOthers()).orElse("");
+        Ending why = new Ending(ExitCodes.UNFINISHED, cause, reason + continuation());
         return outcome(server.interruptRun(advice()))
                 .thenCompose(outcome -> dismissAll(outcome, why))
-                .thenRun(() -> close(
-                        why,
-                        "the run is stopped"
-                                + (isWritten ? ", and its checkpoint is written; " : " without a new checkpoint; ")
-                                + advice()));
+                .thenRun(() -> close(why, "the run is stopped" + whatIsKept(kept) + continuation()));
+    }
+
+    /** Without a known checkpoint the server stores the model itself, or each machine writes the model that it holds. */
+    private String whatIsKept(Optional<KeptAtStop> kept) {
+        return switch (kept.orElse(null)) {
+            case KeptAtStop.Written(long step) -> ", and its checkpoint is written; it will go on from step " + step;
+            case null ->
+                !server.hasRun()
+                        ? " before its first step"
+                        : isMovable && server.isPersistent()
+                                ? "; each machine that has trained writes its own checkpoint"
+                                : "";
+            case KeptAtStop other -> "; " + other.sentence();
+        };
+    }
+
+    private String continuation() {
+        return server.hasRun() && server.isPersistent() ? "; " + advice() : "";
     }
 
     /** What continues the run. Only a stop that the keeper has recorded can be final. */
     private String advice() {
-        return isByOwner && siblings.backup.isPresent() && !lacksBackup ? Backup.afterStop(job) : Job.CONTINUATION;
+        return isByOwner && siblings.backup.isPresent() && !lacksBackup ? Backup.afterStop(job) : job.continuation();
     }
 
     private CompletableFuture<ServerPort.Outcome> outcome(CompletableFuture<ServerPort.Outcome> stopped) {
@@ -530,7 +622,8 @@ public final class Term implements StateMachine<Term.Event> {
     /** @param answer for {@code laconic stop} */
     private void close(Ending end, String answer) {
         Steps steps = phases.enter(Phase.CLOSING);
-        stopRequests.forEach(each -> each.complete(new Stopped(answer + whatTheKeeperCannotHave(), lacksBackup)));
+        answerStop(
+                answer + whatTheKeeperCannotHave(), lacksBackup ? Stopped.Result.LACKS_BACKUP : Stopped.Result.STOPPED);
         steps.supervise(steps.call("release its run directory", job.timeouts().disk(), server.close())
                 .exceptionally(failure -> null)
                 .thenRun(() -> {

@@ -169,7 +169,7 @@ final class Workers implements StateMachine<Workers.Event> {
                 terminal.notice("nothing is handed over: " + why.reason());
             }
             phases.enter(Phase.ENDING);
-            leave(checkpoint().thenCompose(saved -> record(why)), why);
+            leave(checkpoint(why.cause().hasCheckpoint()).thenCompose(saved -> record(why)), why);
         }
     }
 
@@ -213,9 +213,16 @@ final class Workers implements StateMachine<Workers.Event> {
     }
 
     private CompletableFuture<Optional<KeptAtStop>> checkpoint() {
+        return checkpoint(false);
+    }
+
+    /** @param isStepKnown whether the leader has named the step from which the run will go on. No second step shall stand beside that */
+    private CompletableFuture<Optional<KeptAtStop>> checkpoint(boolean isStepKnown) {
         return attempt("write its checkpoint", job.timeouts().checkpoint(), port.checkpoint())
                 .thenApply(saved -> {
-                    saved.filter(any -> !isFirst).map(KeptAtStop::sentence).ifPresent(terminal::notice);
+                    saved.filter(each -> !isFirst && !(isStepKnown && each.isWritten()))
+                            .map(KeptAtStop::sentence)
+                            .ifPresent(terminal::notice);
                     return saved;
                 });
     }
@@ -224,8 +231,9 @@ final class Workers implements StateMachine<Workers.Event> {
         if (why.cause() == DismissalCause.OTHER || why.cause() == DismissalCause.FINISHED) {
             return Steps.done();
         }
+        boolean mayLoseFirst = why.cause().isStop() && why.cause() != DismissalCause.REQUESTED;
         return tell("note the run's end", job.timeouts().disk(), port.record(why.cause()))
-                .thenCompose(recorded -> why.cause().isStop() && job.hasFixedLeader() && !isFirst
+                .thenCompose(recorded -> mayLoseFirst && job.hasFixedLeader() && !isFirst
                         ? advise("if the first machine will not come back")
                         : Steps.done());
     }

@@ -5,12 +5,14 @@ public enum DismissalCause {
     FINISHED,
     /** The run has failed or diverged. */
     FAILED,
-    /** A signal or {@code laconic stop} has stopped the run, and its checkpoint is written. */
+    /** A signal has stopped the run, and its checkpoint is written. */
     STOPPED,
-    /** The run is stopped without a new checkpoint. */
+    /** The run is stopped, and its leader knows of no new checkpoint. */
     INTERRUPTED,
     /** Nothing is known of the run's end: this machine is refused, or gives up. */
-    OTHER;
+    OTHER,
+    /** As {@link #STOPPED}, but by {@code laconic stop}. So no machine is about to vanish. */
+    REQUESTED;
 
     public static DismissalCause ofEnd(int exitCode) {
         return exitCode == 0 ? FINISHED : FAILED;
@@ -21,6 +23,10 @@ public enum DismissalCause {
     }
 
     public boolean isStop() {
-        return this == STOPPED || this == INTERRUPTED;
+        return hasCheckpoint() || this == INTERRUPTED;
+    }
+
+    public boolean hasCheckpoint() {
+        return this == STOPPED || this == REQUESTED;
     }
 }

@@ -111,6 +111,9 @@ public interface Gradients extends NodeFuture {
     /** The node writes a checkpoint of its model before the next gradient. A training loop then saves its own state, too. */
     default void checkpointed() {}
 
+    /** The disk has not taken the checkpoint that {@link #wantsCheckpoint} has asked for. */
+    default void onCheckpointFailed(String error) {}
+
     /** Appends the source's state, if any, to the node's. That includes changes that wait for {@link #settle}. */
     default void save(StateWriter out) {}
 

@@ -87,6 +87,11 @@ public abstract class WatchedGradients implements Gradients {
     }
 
     @Override
+    public void onCheckpointFailed(String error) {
+        source.onCheckpointFailed(error);
+    }
+
+    @Override
     public void save(StateWriter out) {
         source.save(out);
     }

@@ -7,7 +7,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Clock;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
@@ -34,6 +33,7 @@ import laconic.report.directory.MeanModel;
 import laconic.report.directory.ParticipationCsv;
 import laconic.report.directory.RoundsCsv;
 import laconic.report.directory.RunDirectory;
+import laconic.report.directory.RunEnd;
 import laconic.report.directory.SiteSummary;
 import laconic.report.directory.SummaryJson;
 import laconic.report.directory.TopologyFile;
@@ -65,6 +65,7 @@ public final class Recorder implements Consumer<Report> {
     private final ScriptRecord script;
     private final LoggedCsv logged;
     private boolean closed;
+    private volatile boolean isInterrupted;
 
     /** Null unless a training loop is continued. */
     private FilesBeforeResume earlier;
@@ -279,6 +280,7 @@ public final class Recorder implements Consumer<Report> {
         if (model != null && model.round() > modelRound()) {
             accept(model);
         }
+        isInterrupted = true;
         close(Wording.INTERRUPTED);
     }
 
@@ -422,7 +424,7 @@ public final class Recorder implements Consumer<Report> {
         }
         summary.put("digest", digest());
         summary.put("version", Version.text());
-        summary.put("outcome", outcome.name().toLowerCase(Locale.ROOT));
+        summary.put("outcome", RunEnd.of(finished, isInterrupted).word());
         summary.put("stop_reason", why);
         double optimum = trial.optimum();
         summary.put("optimum", Double.isNaN(optimum) ? OptionalDouble.empty() : OptionalDouble.of(optimum));

@@ -3,6 +3,8 @@ package laconic.store;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -118,6 +120,10 @@ record CheckpointFiles(Path folder, int worker) implements WorkerDisk {
         return new FileRing(bytes);
     }
 
+    Path file() {
+        return folder.resolve("worker-" + worker + ".model");
+    }
+
     /** The files in a folder, the newest first. */
     static List<Path> in(Path folder) {
         File[] files = folder.toFile().listFiles((parent, name) -> name.matches("worker-\\d+\\.model"));
@@ -140,7 +146,7 @@ record CheckpointFiles(Path folder, int worker) implements WorkerDisk {
 
     /** @param isLate whether the rounds have stopped waiting, and so may have changed the state that was being written */
     private void write(SavedState checkpoint, BooleanSupplier isLate) throws Failure {
-        Path file = folder.resolve("worker-" + worker + ".model");
+        Path file = file();
         Path aside = file.resolveSibling(file.getFileName() + ".new");
         long before = file.toFile().lastModified();
         try (RecordFile out = RecordFile.create(aside)) {
@@ -152,13 +158,14 @@ record CheckpointFiles(Path folder, int worker) implements WorkerDisk {
             Files.move(aside, file, StandardCopyOption.ATOMIC_MOVE);
         } catch (IOException | UncheckedIOException e) {
             aside.toFile().delete();
+            Failure failure = new Failure(new IOException(reason(e), e));
             if (FAILING.add(folder)) { // The run's own warning shows only on the first machine.
                 LOG.warn(
                         "this machine cannot write its checkpoint in {}: {}; the last one stays",
                         folder,
-                        e.getMessage());
+                        failure.getMessage());
             }
-            throw new Failure(e);
+            throw failure;
         }
         FAILING.remove(folder);
         long unused = 2 * before - file.toFile().lastModified();
@@ -166,6 +173,17 @@ record CheckpointFiles(Path folder, int worker) implements WorkerDisk {
                 .map(Path::toFile)
                 .filter(each -> before > 0 && each.lastModified() < unused)
                 .forEach(File::delete);
+    }
+
+    /** Without the path, which is all that some exceptions have. */
+    static String reason(Exception error) {
+        return switch (error) {
+            case UncheckedIOException e -> reason(e.getCause());
+            case NoSuchFileException _ -> "No such file or directory";
+            case AccessDeniedException _ -> "Permission denied";
+            case FileSystemException e when e.getReason() != null -> e.getReason();
+            default -> error.getMessage();
+        };
     }
 
     /** A damaged file is named and passed over. The read fails if all are damaged. */

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.stream.Stream;
 import laconic.compat.EarlierRecord;
 import laconic.node.event.RunEvent.WentBack;
 import org.slf4j.Logger;
@@ -177,6 +178,18 @@ public record RunRecord(Path folder) {
 
     public void enter(State state) {
         write(Map.of("state", state.name()));
+    }
+
+    /** Notes the checkpoint of a stop, and the step that its user has read. */
+    public void noteStop(long round, long step) {
+        write(Map.of("stop", round + " " + step));
+    }
+
+    /** The round and the step of the last {@link #noteStop}; empty for none. */
+    public List<Long> lastStop() {
+        return get("stop").matches("\\d{1,18} \\d{1,18}")
+                ? Stream.of(get("stop").split(" ")).map(Long::valueOf).toList()
+                : List.of();
     }
 
     public void replaceBy(Path directory) {

@@ -56,7 +56,7 @@ class Answers:
             "export": common.export,
             "keep": self._keep,
             "stop": recovery.saves.save_at_stop,
-            "flush": lambda _: recovery.saves.files.wait(),
+            "flush": lambda _: recovery.saves.wait(),
             "state": self._answer_peer,
             "prepare": recovery.prepare,
             "end": self._end,
@@ -64,6 +64,7 @@ class Answers:
 
     def _keep(self, request: Request) -> None:
         saves = self._parts.recovery.saves
+        saves.follow_model(request)
         if "last" not in request:
             saves.save_beside_checkpoint()
         else:  # A retired worker is behind the others. With an earlier round, it prefers their state to its own.

@@ -186,15 +186,15 @@ class Loop(ConnectedScript):
 
     def _join(self, request: Request) -> None:
         """request: this process's first one for steps."""
-        merges, folder = request["residual"] or request["delay"] != 0, request.get("folder")
+        merges = request["residual"] or request["delay"] != 0
         self.tensors.exchange.open(request["vector"], merges, self.tensors.ranges.dtype)
         if request.get("gradients"):
             self.closure = ClosureSteps(self.connection, self.rounds, self.tensors.exchange, request.get("rate"))
         self.rounds.begin(request)
-        self.plan.begin(is_on_cluster=folder is not None)
+        self.plan.begin(is_on_cluster=request.get("folder") is not None)
         if request.get("keep"):
-            self.recovery.saves.keep()
-        self.recovery.join(request.get("returning", False), folder, self.parts.start_comparison.compare)
+            self.recovery.saves.keep(request)
+        self.recovery.join(request, self.parts.start_comparison.compare)
 
     def _lengthen_epochs(self, trainer: TrainerSettings, before: list[int], now: list[int]) -> str:
         assert self.pace

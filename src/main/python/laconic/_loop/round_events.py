@@ -120,7 +120,7 @@ class RoundEvents:
         if parts.moments:
             parts.moments.post(parts.screen.looks_healthy)
         if request.get("keep"):
-            parts.recovery.saves.keep()
+            parts.recovery.saves.keep(request)
         if request.get("depart") and not script.state.is_in(Phase.DEPARTING):
             self._depart()
 

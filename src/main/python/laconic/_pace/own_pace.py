@@ -245,6 +245,17 @@ class OwnPace:
             self.lanes[STEPS].reached = reached = reached - 1
         return dealt.length(reached)
 
+    def scale(self) -> list[float] | None:
+        """Turns a dealer's numbers into steps: the leading lane, a number of its pass, that number's step, and the
+        steps for each further number. None outside a pass."""
+        if not (dealt := self._leading):
+            return None
+        if dealt.lane == STEPS:
+            return [STEPS, 0, 0, 1]
+        number = self.lanes[dealt.lane].reached // dealt.deal.together
+        step = self.timeline.step_at(number * dealt.deal.together)
+        return [dealt.lane, number, step, 1 / self.timeline.batches_in_step]
+
     def saved(self) -> dict[str, Any]:
         return {"lanes": self.lanes.saved(), "timeline": self.timeline.saved(), "phases": asdict(self.phases)}
 

@@ -53,7 +53,7 @@ def _beside_checkpoints(path: str) -> dict[int, str]:
     return {int(round): each for round, each in files.items() if round.isdecimal()}
 
 
-def _nearness(saved: SavedState, round: int) -> tuple[bool, int]:
+def nearness(saved: SavedState, round: int) -> tuple[bool, int]:
     """Orders states by how well they fit a round.
 
     An earlier state is better than a later one, whose steps the model lacks.
@@ -84,6 +84,7 @@ class StateFiles:
         self._on_damaged = on_damaged
         self._next = time.monotonic() + EVERY_SECONDS
         self._is_failing = False
+        self._error = ""  # of the last save that has failed
         self._seconds = 0.0  # the duration of the last periodic save
         self._completing: threading.Thread | None = None
         self.may_overlap = False
@@ -108,7 +109,7 @@ class StateFiles:
                 break
             with suppress(FileNotFoundError):  # Its worker shares this folder, and has just replaced the file.
                 state = self._newest_of(other, round, devices)
-                if state and (not found or _nearness(state, round) > _nearness(found, round)):
+                if state and (not found or nearness(state, round) > nearness(found, round)):
                     found = {**state, **WITHOUT_RANK}
         return found
 
@@ -161,7 +162,12 @@ class StateFiles:
         """Schedules the next periodic save as if the last one had taken this many seconds."""
         self._seconds, self._next = seconds, time.monotonic() + max(EVERY_SECONDS, COST * seconds)
 
-    def save_beside_checkpoint(self, saved: SavedState, on_disk: Callable[[], None] | None = None) -> None:
+    def save_beside_checkpoint(
+        self,
+        saved: SavedState,
+        on_disk: Callable[[], None] | None = None,
+        on_error: Callable[[str], None] = lambda _: None,
+    ) -> None:
         """on_disk: another thread calls it when the state is on the disk. Without it, this call waits for the disk."""
 
         def then(has_worked: bool) -> None:
@@ -169,9 +175,13 @@ class StateFiles:
                 self._remove_old()
                 if on_disk:
                     on_disk()
+            else:
+                on_error(self._error)
 
         if self._path:
             self._write(saved, f"{self._path}-{saved['round']}", then)
+        elif not group.current.process:
+            on_error("the script cannot write there")
         if not on_disk:
             self.wait()
 
@@ -262,13 +272,14 @@ class StateFiles:
     def _fail(self, path: str, error: Exception) -> None:
         with suppress(OSError):
             os.remove(f"{self._path}.new")
+        why = _cause(error)
+        is_withheld = self.is_private and not isinstance(why, OSError)
+        self._error = "its output has the error" if is_withheld else str(why)
         if not self._is_failing:
-            why: object = _cause(error)
-            if self.is_private and not isinstance(why, OSError):
+            if is_withheld:
                 print(f"The state cannot be saved: {why}", file=sys.stderr)
-                why = "its output has the error"
             self._warn(
-                f"What the training loop needs after a crash cannot be saved{_room(path)}: {why}. "
+                f"What the training loop needs after a crash cannot be saved{_room(path)}: {self._error}. "
                 "Each later save tries again."
             )
         self._is_failing = True

@@ -19,7 +19,7 @@ from laconic._recovery.checkpoint import StateFiles
 from laconic._recovery.damage import Damage
 from laconic._recovery.loop_parts import LoopParts
 from laconic._recovery.peer_states import PeerStates
-from laconic._recovery.saved_state import WITHOUT_RANK, SavedState, position_of, slots_of
+from laconic._recovery.saved_state import WITHOUT_RANK, SavedState, first_step_of, position_of, slots_of
 from laconic._recovery.saves import Saves
 from laconic._recovery.snapshots import Snapshots
 from laconic._rounds.connection import Request
@@ -50,6 +50,7 @@ class Recovery:
         self._read: tuple[int, SavedState | None] | None = None
         # the moments that `prepare` has chosen, and whose they are
         self._prepared: tuple[Mapping[str, Any], str] | None = None
+        self._has_stopped_with_others = False  # during `join`: whether the own state is that of a stop, and recent
         self.skipped = 0  # the steps that this process has left out to catch up
         self.needs_restart = False  # whether the script can catch up only as a new process, as with a trainer
         # makes a site's noise new in each process: equal noise in two updates would cancel
@@ -72,8 +73,8 @@ class Recovery:
                 self.saves.files.wait()
                 return {"restart": True}
         else:
-            self._use_folder(request.get("folder"), has_begun=True)
-            own = self.saves.files.newest(round, self._peers.devices)
+            self._use_folders(request, has_begun=True)
+            own = self.saves.newest(round)
             self._read, is_recent = (
                 (round, own),
                 bool(own and moments.are_recent(own["round"], round, own.get("fragments", 1))),
@@ -105,19 +106,26 @@ class Recovery:
                 f"{self._why_no_return}"
             )
 
-    def _use_folder(self, folder: str | None, has_begun: bool) -> None:
-        worker, warn = self._connection.sharing.worker, self._connection.warn
+    def _use_folders(self, request: Request, has_begun: bool) -> None:
+        worker, warn, folder = self._connection.sharing.worker, self._connection.warn, request.get("folder")
+
+        def files_in(parent: str) -> StateFiles:
+            path = os.path.join(parent, f"worker-{number}.state")
+            return StateFiles(path, warn, self._damage.name, self._is_sharded, any_rank=not self._sites)
+
         if folder and os.access(folder, os.W_OK):
-            path = os.path.join(folder, f"worker-{self._identify(folder, has_begun)}.state")
-            self.saves.files = StateFiles(path, warn, self._damage.name, self._is_sharded, any_rank=not self._sites)
+            number = self._identify(folder, has_begun)
+            self.saves.files = files_in(folder)
         else:
-            self._identify(os.path.dirname(os.environ.get("LACONIC_LOOP_STATE", "")), may_have_moved=False)
+            number = self._identify(os.path.dirname(os.environ.get("LACONIC_LOOP_STATE", "")), may_have_moved=False)
             if folder:
                 warn(
                     f"Worker {worker} cannot write to {folder}, so its state ends with its member. "
                     "LACONIC_STATE can name another folder."
                 )
-        self.saves.files.is_private = self._kept is not None
+        if "spare" in request:
+            self.saves.spare = files_in(request["spare"])
+        self.saves.files.is_private = self.saves.spare.is_private = self._kept is not None
 
     def _identify(self, folder: str, may_have_moved: bool) -> int:
         """Gives a site its secret seed. Returns the number of this worker's files."""
@@ -135,16 +143,18 @@ class Recovery:
         )
         return identity.number
 
-    def join(self, returning: bool, folder: str | None, compare_start: Callable[[], None]) -> None:
+    def join(self, request: Request, compare_start: Callable[[], None]) -> None:
         """Restores the state for this process's first round.
 
-        returning: whether this process replaces one that has died during the run. folder: of the run's states on a
-            cluster.
+        The request says whether this process replaces one that has died during the run, and names the folder of the
+        run's states on a cluster. It also has the round and the step of this machine's last stop.
         """
+        returning, folder = request.get("returning", False), request.get("folder")
+        stop_round, stop_step = request.get("stopped") or (None, None)
         connection, rounds = self._connection, self._rounds
         worker, round = connection.sharing.worker, connection.round
         self._check_return(round)
-        self._use_folder(folder, has_begun=round > connection.first_round)
+        self._use_folders(request, has_begun=round > connection.first_round)
         self.saves.files.may_overlap, self.saves.files.devices = rounds.delay == AUTO, self._peers.devices
         if self._read:  # A large save right after the return would stop the others.
             self.saves.files.pause_after(
@@ -156,7 +166,7 @@ class Recovery:
         if self._read and self._read[0] <= round:  # Else the run has returned to a checkpoint since.
             own = self._read[1]
         else:
-            own = self.saves.files.newest(round, self._peers.devices) if round > connection.first_round else None
+            own = self.saves.newest(round) if round > connection.first_round else None
         self._plan.restore(own.get("setup", {}) if own else {})
         if self._sites and own:
             self._sites.index, self._sites.steps = own.get("site"), own.get("site_steps") or 0
@@ -177,6 +187,7 @@ class Recovery:
         if self._is_sharded and not (exact or recent or self._prepared):
             self._copy_moments(own)
         has_state = exact
+        self._has_stopped_with_others = bool(own and recent is not None and own["round"] == stop_round)
         if not has_state:
             has_state = self._copy_peer(recent, lambda _: True, own)
         if not has_state and not own:  # Nobody has the open round's state, and an older one is better than none.
@@ -194,9 +205,11 @@ class Recovery:
             self._warn_of_own_part(folder)
         self._damage.tell_cost(own, has_state)
         if worker == 0 and self._state.target and not self._read:
-            connection.tell({"remark": f"The run goes on from step {self._position.step}, in round {round}."})
+            step = stop_step if round == stop_round else first_step_of(self.resumption.restored)
+            connection.tell({"remark": f"The run goes on from step {step}, in round {round}."})
         self._state.on_restored()
         self._read = self._prepared = self.peer_states.older = None
+        self._has_stopped_with_others = False
         if own and own["round"] == round:
             rounds.taken, rounds.unsent = own.get("taken", 0), own.get("unsent", 0)
             if (model := own.get("model")) and not returning and rounds.restore(model):
@@ -318,5 +331,7 @@ class Recovery:
         )
         if self._read and not self._read[1]:
             self._connection.tell({"remark": f"Worker {worker} takes part from now on. It begins {place}"})
+        elif self._has_stopped_with_others:  # Its checkpoint is a few rounds older than theirs.
+            self._connection.tell({"remark": f"Worker {worker} continues {place}"})
         elif not self.skipped:  # A slow worker may miss every deadline.
             self._connection.warn(f"Worker {worker} has missed steps. It continues {place}")

@@ -5,6 +5,7 @@ from __future__ import annotations
 import copy
 from typing import Any, TypedDict
 
+from laconic._pace.lanes import PASS, STEPS
 from laconic._script.model_layout import Layout, Slots
 from laconic._script.position import Position
 
@@ -15,6 +16,7 @@ class SavedState(TypedDict, total=False):
     # The script's place.
     position: dict[str, Any]  # the fields of `Position`
     pace: Any  # of `OwnPace`; None without `pace="own"`
+    scale: list[float] | None  # as `OwnPace.scale`
     loaders: Any  # of `Admission`
     multiples: Any  # of `run.every`
     states: dict[str, Any]  # of the optimizers, the schedulers and the objects of `state=`, by name
@@ -74,6 +76,20 @@ WITHOUT_RANK: SavedState = {"drawn": None, "followers_drawn": [], "model": None}
 
 def slots_of(saved: SavedState) -> Slots:
     return (saved.get("layout") or Layout()).get("slots", {})
+
+
+def first_step_of(saved: SavedState) -> int:
+    """The first step that a run takes if it goes on from this state.
+
+    At its own pace a script is ahead of the model, and the dealer begins with the first number that is not settled.
+    """
+    step = position_of(saved).step
+    if not (scale := saved.get("scale")):
+        return step
+    lane, number, at_number, per_number = scale
+    dealt = saved["pace"]["lanes"][lane]
+    settled = max(dealt["settled"] - dealt["current"] * PASS, saved["pace"]["phases"]["floor"] if lane == STEPS else 0)
+    return max(0, round(at_number + (settled - number) * per_number)) if settled < PASS else step
 
 
 def position_of(saved: SavedState) -> Position:

@@ -9,9 +9,9 @@ from functools import partial
 
 from laconic._channel import group
 from laconic._data import generators
-from laconic._recovery.checkpoint import StateFiles
+from laconic._recovery.checkpoint import StateFiles, nearness
 from laconic._recovery.loop_parts import LoopParts
-from laconic._recovery.saved_state import SavedState, position_of
+from laconic._recovery.saved_state import SavedState, first_step_of
 from laconic._recovery.snapshots import Snapshots
 from laconic._rounds.connection import Request
 from laconic._rounds.worker_state import Phase
@@ -26,9 +26,29 @@ class Saves:
         self.files = StateFiles(
             os.environ.get("LACONIC_LOOP_STATE"), parts.connection.warn, on_damaged, self._is_sharded
         )
+        self.spare = StateFiles(None, parts.connection.warn, on_damaged, self._is_sharded)
+        """The JVM writes its checkpoints to this folder while the usual one takes none."""
+        self._is_in_spare = False  # whether the JVM's last checkpoint is there
         self._save_again: SavedState | None = None
         self.is_hurried = False  # whether the next report saves the state, however recent the last save is
         self._kept_round: int | None = None  # of a model checkpoint that still lacks this worker's state of that round
+
+    def follow_model(self, request: Request) -> None:
+        """The request says where the JVM has written its checkpoint."""
+        self._is_in_spare = request.get("in_spare", False)
+
+    @property
+    def _beside_model(self) -> StateFiles:
+        return self.spare if self._is_in_spare else self.files
+
+    def wait(self) -> None:
+        self.files.wait()
+        self.spare.wait()
+
+    def newest(self, round: int) -> SavedState | None:
+        """As `StateFiles.newest`, of both folders."""
+        found = [each.newest(round, self._peers.devices) for each in (self.files, self.spare)]
+        return max(filter(None, found), key=lambda each: nearness(each, round), default=None)
 
     def consolidate(self) -> bool:
         """All processes of a worker call this before a save. Returns whether this process has the state to save."""
@@ -72,7 +92,10 @@ class Saves:
                 "followers_drawn": drawn[1:],
             }
             saved: SavedState = {**self._snapshots.saved(), **own}
-            self.files.save_beside_checkpoint(saved, None if with_model else self._telling_kept(saved))
+            if with_model:
+                self.files.save_beside_checkpoint(saved)
+            else:
+                self._save_and_tell(saved)
             self._save_again = own if self._position.unfinished == "epoch" else None
 
     def save_last(self, round: int) -> None:
@@ -80,7 +103,7 @@ class Saves:
         if self._state.target and self._snapshots.pace:  # This process has taken no step, but the others may have.
             self._snapshots.pace.lanes.renew_ledgers(self._resumption.restored["pace"]["lanes"])
         if self.consolidate() or self._state.target and self._snapshots.is_saver:
-            self.files.save_last(
+            self._beside_model.save_last(
                 {
                     **(self._resumption.restored if self._state.target else self._snapshots.saved()),
                     "round": round,
@@ -97,6 +120,7 @@ class Saves:
         A script at its own pace has trained on. Its unsent steps are dealt again, but only within their pass, and with
         the later schedule.
         """
+        self.follow_model(request)
         step, round = self._snapshots.merged_step, request["round"]
         has_run_ahead = self._snapshots.pace and (
             self._snapshots.pace.lanes.has_left_pass() or self._position.step - step > step - self._snapshots.saved_step
@@ -105,19 +129,25 @@ class Saves:
             if self._snapshots.pace:
                 self._snapshots.pace.lanes.unsettle()
             saved: SavedState = {**self._snapshots.saved(), "round": round, "model": None, "taken": 0, "unsent": 0}
-            self.files.save_beside_checkpoint(saved, self._telling_kept(saved))
-        self.files.wait()
+            self._save_and_tell(saved)
+        self.wait()
 
     def last_saved(self) -> SavedState:
         """This worker's newest saved state; empty if it has none."""
-        return self.files.newest(self._connection.round, self._peers.devices) or {}
+        return self.newest(self._connection.round) or {}
 
-    def _telling_kept(self, saved: SavedState) -> Callable[[], None]:
-        """The step is that from which a continued run goes on."""
-        return partial(self._connection.tell, {"kept": saved["round"], "kept_step": position_of(saved).step})
+    def _save_and_tell(self, saved: SavedState) -> None:
+        """The JVM learns whether its checkpoint is complete, and from which step a continued run would go on."""
+        tell, round = self._connection.tell, saved["round"]
+        self._beside_model.save_beside_checkpoint(
+            saved,
+            partial(tell, {"kept": round, "kept_step": first_step_of(saved)}),
+            lambda error: tell({"unkept": error, "round": round}),
+        )
 
-    def keep(self) -> None:
+    def keep(self, request: Request) -> None:
         """The JVM has written a checkpoint of the open round's common model."""
+        self.follow_model(request)
         self._kept_round = self._connection.round
         self.save_kept()
 
@@ -132,7 +162,7 @@ class Saves:
             self.save_beside_checkpoint(with_model=False)
         elif self._snapshots.is_saver:
             saved: SavedState = {**self._resumption.restored, "round": self._kept_round, "model": None}
-            self.files.save_beside_checkpoint(saved, self._telling_kept(saved))
+            self._save_and_tell(saved)
         if self._state.target or not self._state.missed:
             self._kept_round = None
 
@@ -140,5 +170,5 @@ class Saves:
         """Rewrites a state that was saved before the last lines of an epoch, now that the script has run them."""
         self._position.unfinished = None
         if self._save_again and self._save_again["round"] == self._connection.round and not self._rounds.taken:
-            self.files.save_beside_checkpoint({**self._snapshots.saved(), **self._save_again})
+            self._beside_model.save_beside_checkpoint({**self._snapshots.saved(), **self._save_again})
         self._save_again = None

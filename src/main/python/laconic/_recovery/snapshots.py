@@ -16,6 +16,7 @@ from laconic._recovery.pass_ends import PassEnds
 from laconic._recovery.resumption import Resumption
 from laconic._recovery.saved_state import SavedState, position_of
 from laconic._rounds.frozen_norms import FrozenNorms
+from laconic._rounds.rounds import AUTO
 from laconic._script import object_states
 from laconic.errors import UsageError
 
@@ -64,6 +65,7 @@ class Snapshots:
             self._connection.tell({"remark": f"Worker {worker} saves {mended}, as before its bad updates."})
         place: SavedState = {
             "pace": pace,
+            "scale": self.pace.scale() if self.pace and self._rounds.delay == AUTO else None,
             "position": asdict(self._position),
             "loaders": self._admitted.saved(),
             "multiples": self._multiples.told,

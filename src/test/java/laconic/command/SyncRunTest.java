@@ -382,7 +382,7 @@ class SyncRunTest {
         Cli ran = train("run", script("", "if run.step == 4: os._exit(" + code + ")", ""), "--set", "workers=1");
 
         assertThat(ran.code()).as(ran.out() + ran.err()).isEqualTo(code);
-        assertThat(summary().get("outcome").asText()).isEqualTo(code == 0 ? "stopped" : "failed");
+        assertThat(summary().get("outcome").asText()).isEqualTo(code == 0 ? "finished" : "failed");
         // The last start writes the model.
         assertThat(Files.readAllLines(directory.resolve("starts.txt"))).hasSize(code == 0 ? 2 : 5);
     }

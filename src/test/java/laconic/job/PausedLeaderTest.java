@@ -78,7 +78,7 @@ class PausedLeaderTest {
                     setup,
                     members,
                     new JoinWorkers.Setting(
-                            true, Map.of(), (each, nodes) -> {}, Optional.empty(), each -> Optional.empty()));
+                            true, Map.of(), (each, nodes) -> {}, Optional.empty(), each -> Optional.empty(), folder));
             LocalWorkers workers = new LocalWorkers(
                     setup, members.workerBesideServer(), program, new CompletableFuture<>(), system.calls());
             PrintWriter nowhere = new PrintWriter(Writer.nullWriter());

@@ -57,7 +57,7 @@ class UnfinishedRunTest {
         train(new Recorder(directory, trial), 5, 10);
 
         assertThat(RunDirectory.read(directory).summary())
-                .containsEntry("outcome", "failed")
+                .containsEntry("outcome", "interrupted")
                 .containsEntry("stop_reason", "interrupted")
                 .containsEntry("round", 20)
                 .containsEntry("last_row_round", 0)

@@ -18,6 +18,21 @@ public record FormerMembers(Path states) {
         CheckedFile.write(states.resolve(KnownMembers.FILE), String.join("\n", references));
     }
 
+    /** How many of them have had workers. */
+    public int hosts() {
+        return KnownMembers.hosts(states, false);
+    }
+
+    /** After a stop the server still awaits as many machines, but need not look for their cluster. */
+    public void markDismissed() throws IOException {
+        List<String> all = read();
+        if (!all.isEmpty()) {
+            write(all.stream()
+                    .map(each -> each.startsWith(KnownMembers.DISMISSED) ? each : KnownMembers.DISMISSED + each)
+                    .toList());
+        }
+    }
+
     /** The names of their endpoints. */
     public List<String> endpoints() {
         return read().stream().map(FormerMembers::endpoint).toList();

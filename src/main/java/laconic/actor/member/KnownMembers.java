@@ -51,6 +51,9 @@ final class KnownMembers extends AbstractBehavior<Commands.Known> {
     /** The file's name in the server's state directory. */
     static final String FILE = "members";
 
+    /** Begins the line of a member whose cluster has ended. */
+    static final String DISMISSED = "-";
+
     private static final Logger LOG = LoggerFactory.getLogger("laconic.cluster");
     private static final Duration EVERY = Duration.ofSeconds(1);
     private static final Duration REPLY_TIMEOUT = Timeouts.current().formerMembers();
@@ -83,7 +86,9 @@ final class KnownMembers extends AbstractBehavior<Commands.Known> {
         this.states = states;
         this.seeds = seeds;
         this.contact = contact;
-        known = read(states);
+        known = read(states).stream()
+                .filter(each -> !each.startsWith(DISMISSED))
+                .toList();
         formerContacts = known.stream()
                 .map(each -> each.replaceFirst("^[^@]*@([^/]*)/.*", "$1"))
                 .distinct()

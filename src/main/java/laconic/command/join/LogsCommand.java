@@ -69,9 +69,14 @@ public final class LogsCommand extends Subcommand {
             receiver.read(in);
         };
         Duration reply = Timeouts.current().reply();
-        Duration timeout = follows ? JoinMembers.ofEnvironment().recovery().serverTimeout() : reply;
+        LeaderSearch search = new LeaderSearch(caller);
+        LeaderSearch.Request request = address -> caller.call(call, address, reply, exchange);
         try {
-            new LeaderSearch(caller).request(address -> caller.call(call, address, reply, exchange), timeout, "");
+            if (follows) {
+                search.follow(request, JoinMembers.ofEnvironment().recovery().serverTimeout());
+            } else {
+                search.request(request, reply, "");
+            }
         } catch (ReaderGone e) {
             // As in laconic logs | head.
         }

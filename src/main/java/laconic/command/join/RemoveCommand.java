@@ -33,26 +33,31 @@ public final class RemoveCommand extends Subcommand {
         JoinPlace.checkName("the name", name);
         Caller owner = options.owner("remove a machine");
         LeaderSearch search = new LeaderSearch(owner);
-        RunStatus status = search.status();
-        List<RunStatus.Machine> connected = status.machines().stream()
-                .filter(each -> each.name().equals(name) && each.state() != RunStatus.Presence.LOST)
+        Duration reply = Timeouts.current().reply();
+        RunStatus status = search.leadersStatus(reply, "; nothing is removed");
+        List<RunStatus.Machine> named = status.machines().stream()
+                .filter(each -> each.name().equals(name))
+                .toList();
+        List<RunStatus.Machine> connected = named.stream()
+                .filter(each -> each.state() != RunStatus.Presence.LOST)
                 .toList();
         if (!connected.isEmpty() && connected.stream().noneMatch(RunStatus.Machine::hasOwnToken)) {
             throw new BadInputException(name
                     + " has the common token or the invitation, which cannot be revoked; only a token of laconic token can;"
                     + " to exclude that machine, stop the run, and go on with --continue, which makes a new token");
         }
-        Duration reply = Timeouts.current().reply();
         RunCall.Exchange removal = (in, out) -> {
             out.writeUTF(name);
             out.flush();
-            in.readBoolean();
+            if (!in.readBoolean()) {
+                throw new IOException("the leader's disk, too many of the machines, or the keeper have not stored it");
+            }
         };
         search.request(
                 address -> owner.call(RunCall.REMOVE, address, reply, removal),
                 reply,
                 "; the removal may not be stored, so type this command again");
-        if (connected.isEmpty() && !status.removed().contains(name)) {
+        if (named.isEmpty() && !status.removed().contains(name)) {
             err().println("warning: no machine named " + name + " is connected, so check the spelling; "
                     + candidates(status));
         }

@@ -2,8 +2,9 @@ package laconic.command.join;
 
 import java.io.IOException;
 import java.time.Duration;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import laconic.command.option.Subcommand;
+import laconic.job.Term;
 import laconic.job.keeper.KeeperClient;
 import laconic.job.status.LeaderSearch;
 import laconic.network.ClusterException;
@@ -14,6 +15,7 @@ import laconic.process.Timeouts;
 import laconic.report.terminal.ProgressLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
 /** {@code laconic stop}: stops a run on all its machines, whichever of them leads. */
 @Command(name = "stop", description = "Stops a run on all its machines, with a checkpoint. Only its owner may.")
@@ -21,6 +23,9 @@ public final class StopCommand extends Subcommand {
 
     /** A large model's checkpoint and its file take minutes. */
     private static final Duration STOPPING = Duration.ofMinutes(10);
+
+    @Option(names = "--force", description = "Stops the run even if no checkpoint can be written.")
+    private boolean isForced;
 
     @Mixin
     private RunOptions options;
@@ -30,17 +35,22 @@ public final class StopCommand extends Subcommand {
         Caller owner = options.owner("stop it");
         ProgressLine.notices(false, err())
                 .accept("looking for the leader at " + owner.token().address());
-        AtomicBoolean lacksBackup = new AtomicBoolean();
+        AtomicReference<Term.Stopped> answer = new AtomicReference<>();
         RunCall.Exchange stop = (in, out) -> {
-            out().println(in.readUTF());
-            lacksBackup.set(in.readBoolean());
+            out.writeBoolean(isForced);
+            out.flush();
+            answer.set(new Term.Stopped(in.readUTF(), Term.Stopped.Result.valueOf(in.readUTF())));
         };
         new LeaderSearch(owner)
                 .request(
                         address -> owner.call(RunCall.STOP, address, STOPPING, stop),
                         Timeouts.current().reply(),
                         "; if the run has not ended, send SIGTERM to all its machines");
-        if (lacksBackup.get()) {
+        if (answer.get().result() == Term.Stopped.Result.REFUSED) {
+            throw ClusterException.notFinished(answer.get().sentence());
+        }
+        out().println(answer.get().sentence());
+        if (answer.get().result() == Term.Stopped.Result.LACKS_BACKUP) {
             throw ClusterException.notFinished(
                     "the keeper has not got the checkpoint; do not remove the machines, which have the only copy;"
                             + " only a machine that trains, and has the invitation and " + KeeperClient.VARIABLE

@@ -58,6 +58,16 @@ public record KeeperClient(
         return stock.get();
     }
 
+    List<String> addRemovals(List<String> names) throws IOException {
+        AtomicReference<String> all = new AtomicReference<>();
+        ask(KeeperFolder.Request.REMOVALS, (in, out) -> {
+            out.writeUTF(String.join("\n", names));
+            out.flush();
+            all.set(in.readUTF());
+        });
+        return all.get().lines().toList();
+    }
+
     /** Names the files that this machine cannot read. The keeper gets all others. */
     void store(String part, Parcel parcel) throws IOException {
         boolean isStored = parcel.isEmpty();

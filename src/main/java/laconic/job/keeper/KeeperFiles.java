@@ -99,6 +99,11 @@ public final class KeeperFiles implements KeeperPort {
     }
 
     @Override
+    public CompletableFuture<List<String>> addRemovals(List<String> names) {
+        return calls.get(() -> keeper.addRemovals(names));
+    }
+
+    @Override
     public CompletableFuture<Long> lastChange(long session) {
         Path folder = folders.workers.path(session);
         return calls.get(

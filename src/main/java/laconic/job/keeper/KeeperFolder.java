@@ -10,6 +10,8 @@ import java.util.HexFormat;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import laconic.job.BackupVersion;
 import laconic.job.Keeper;
 import laconic.job.KeeperStatus;
@@ -39,7 +41,9 @@ public final class KeeperFolder implements KeeperCall {
         /** The answer is a {@link Keeper.Stock}. */
         STOCK,
         /** A stopped run goes on. */
-        RESUME
+        RESUME,
+        /** Names whose tokens are revoked follow, one in each line. The answer has all such names. */
+        REMOVALS
     }
 
     static final String BACKUP = "backup";
@@ -49,6 +53,7 @@ public final class KeeperFolder implements KeeperCall {
     /** A machine's name follows. */
     static final String FILES = RESULT + "/files/";
 
+    private static final String REMOVED = "removed";
     private static final String PART = BACKUP + "|" + RUN + "|" + FILES + "\\w[\\w.-]*";
 
     private final Path folder;
@@ -75,6 +80,7 @@ public final class KeeperFolder implements KeeperCall {
         if (!invitation.equals(read("invitation", ""))) {
             setAside();
             enter(KeeperStatus.UNFINISHED);
+            Files.deleteIfExists(folder.resolve(REMOVED));
             CheckedFile.write(folder.resolve("invitation"), invitation);
         }
         readVersion();
@@ -89,10 +95,14 @@ public final class KeeperFolder implements KeeperCall {
     }
 
     private String read(String file, String ifMissing) throws IOException {
+        return read(file, ifMissing, "the run counts as unfinished");
+    }
+
+    private String read(String file, String ifMissing, String withoutFile) throws IOException {
         try {
             return Files.exists(folder.resolve(file)) ? CheckedFile.text(folder.resolve(file)) : ifMissing;
         } catch (CheckpointException e) {
-            throw new CheckpointException(e.getMessage() + "; without that file the run counts as unfinished");
+            throw new CheckpointException(e.getMessage() + "; without that file " + withoutFile);
         }
     }
 
@@ -139,6 +149,7 @@ public final class KeeperFolder implements KeeperCall {
                 }
                 case STOCK -> KeeperWire.write(stock(), out);
                 case RESUME -> resume();
+                case REMOVALS -> out.writeUTF(addRemovals(in.readUTF()));
             }
             out.writeUTF(status().text());
         } catch (IOException | RuntimeException e) {
@@ -149,6 +160,15 @@ public final class KeeperFolder implements KeeperCall {
 
     private synchronized Keeper.Stock stock() {
         return keeper.stock(System.nanoTime());
+    }
+
+    private synchronized String addRemovals(String names) throws IOException {
+        String before = read(REMOVED, "", "revoked tokens may be valid again");
+        String all = Stream.concat(before.lines(), names.lines()).distinct().collect(Collectors.joining("\n"));
+        if (!all.equals(before)) {
+            CheckedFile.write(folder.resolve(REMOVED), all);
+        }
+        return all;
     }
 
     private synchronized void resume() throws IOException {

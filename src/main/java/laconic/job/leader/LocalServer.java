@@ -74,6 +74,9 @@ public final class LocalServer implements ServerPort {
 
     private volatile List<String> formerNames = List.of();
 
+    /** The machines that the last server has known. */
+    private volatile int formerCount;
+
     /** This machine's member, or its host; empty if it trains nothing. */
     private volatile List<String> own = List.of();
 
@@ -165,6 +168,10 @@ public final class LocalServer implements ServerPort {
                 new RunLogs(opened.server()).prepare();
                 members.write(server.get().former());
             }
+            if (seat.invitation().isEmpty() && opened.folder().record().state() == RunRecord.State.STOPPED) {
+                members.markDismissed();
+            }
+            formerCount = members.hosts();
             boolean mayGrow = setup().asked().members().grows()
                     && opened.folder().record().state() == RunRecord.State.BEGUN;
             former = server.isPresent() || seat.invitation().isEmpty() && mayGrow ? members.endpoints() : List.of();
@@ -278,8 +285,12 @@ public final class LocalServer implements ServerPort {
         List<String> removed = access.removed();
         int all = setup().asked().members().min();
         // A removed name may never have joined, or another machine may have taken its place.
-        int known = (int)
-                formerNames.stream().filter(name -> !removed.contains(name)).count();
+        // A leader that was killed has written no names.
+        int known = formerNames.isEmpty()
+                ? formerCount
+                : (int) formerNames.stream()
+                        .filter(name -> !removed.contains(name))
+                        .count();
         int remaining = Math.max(1, Math.max(known, all - removed.size()));
         return remaining < all && opened.isResumed() && !opened.experiment().hasOwnData()
                 ? OptionalInt.of(remaining)
@@ -363,6 +374,27 @@ public final class LocalServer implements ServerPort {
     @Override
     public boolean isRecordingBlocked() {
         return run.filter(ServedRun::isRecordingBlocked).isPresent();
+    }
+
+    @Override
+    public CompletableFuture<Optional<KeptAtStop>> tryCheckpoint() {
+        return lastCalls.get(() -> run.flatMap(each -> each.scripts().tryCheckpoint()));
+    }
+
+    @Override
+    public boolean isFinishing() {
+        return run.filter(each -> each.scripts().isFinishing()).isPresent();
+    }
+
+    @Override
+    public boolean claimStop() {
+        return run.map(each -> each.scripts().claimStop()).orElse(true);
+    }
+
+    @Override
+    public boolean hasRun() {
+        return state.filter(JoinState::isResumed).isPresent()
+                || run.filter(ServedRun::hasTraining).isPresent();
     }
 
     @Override

@@ -82,6 +82,14 @@ final class ServedRun {
         return Optional.ofNullable(training.getNow(null));
     }
 
+    boolean hasTraining() {
+        return training.isDone();
+    }
+
+    ServerScripts scripts() {
+        return scripts;
+    }
+
     Optional<ProgressLine.Reading> progress() {
         return training().flatMap(Training::progress);
     }

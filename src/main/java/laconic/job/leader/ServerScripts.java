@@ -13,6 +13,7 @@ import laconic.node.Report;
 import laconic.process.Notice;
 import laconic.script.hub.LoopHub;
 import laconic.script.message.KeptAtStop;
+import laconic.script.message.LoopRequest;
 import laconic.script.message.StepModel;
 import laconic.script.process.TrainingLoop;
 
@@ -28,6 +29,11 @@ final class ServerScripts {
 
     /** Empty until the server has made the run, and without a training loop. */
     private volatile Optional<LoopHub> hub = Optional.empty();
+
+    private final Object stopping = new Object();
+
+    /** The result of the {@link #tryCheckpoint} that has allowed the stop; null for none. */
+    private Optional<KeptAtStop> tried;
 
     /** Null until it is requested. */
     private Optional<Report.ModelFile> model;
@@ -49,16 +55,57 @@ final class ServerScripts {
         return own.filter(JoinWorkers::isBesideServer);
     }
 
-    /** Before a stop: has all workers write a checkpoint. */
-    Optional<KeptAtStop> checkpointAll() {
-        hub.ifPresent(LoopHub::expectStop);
-        if (besideServer().isPresent()) {
-            own.orElseThrow().loops().findFirst().ifPresent(TrainingLoop::requestCheckpoints);
-            return ownCheckpoint();
+    /** As {@link laconic.job.ServerPort#tryCheckpoint}. */
+    Optional<KeptAtStop> tryCheckpoint() {
+        synchronized (stopping) {
+            Optional<KeptAtStop> kept = commonCheckpoint(true);
+            boolean isRefused = kept.orElse(null) instanceof KeptAtStop.Unwritable;
+            hub.ifPresent(each -> each.expectStop(!isRefused));
+            tried = isRefused ? null : kept;
+            return kept;
         }
-        Optional<KeptAtStop> common = ask(
-                LoopHub::checkpointAll, Notice.Wait.COMMON_CHECKPOINT, CHECKPOINT_SECONDS, "the workers' checkpoint");
-        return exportsLast() ? ownCheckpoint().or(() -> common) : common;
+    }
+
+    /** Before a stop: has all workers write a checkpoint. Without a common one, this machine's own worker speaks for the run. */
+    Optional<KeptAtStop> checkpointAll() {
+        synchronized (stopping) {
+            Optional<KeptAtStop> common = tried == null ? commonCheckpoint(false) : tried;
+            boolean isWritten = common.filter(KeptAtStop::isWritten).isPresent();
+            if (own.isEmpty() || isWritten && besideServer().isEmpty() && !exportsLast()) {
+                return common;
+            }
+            Optional<KeptAtStop> here = ownCheckpoint();
+            return isWritten ? common : here.or(() -> common);
+        }
+    }
+
+    /** During a takeover the hub does not run yet, but the workers have their model. */
+    private Optional<KeptAtStop> commonCheckpoint(boolean mayRefuse) {
+        hub.ifPresent(each -> each.expectStop(true));
+        boolean asksHub = hub.filter(LoopHub::isRunning).isPresent();
+        Optional<TrainingLoop> here = own.flatMap(
+                        workers -> workers.loops().filter(TrainingLoop::takesPart).findFirst())
+                .filter(any -> besideServer().isPresent() || !asksHub);
+        if (here.isPresent()) {
+            return Optional.ofNullable(here.get().checkpointAll(mayRefuse).join())
+                    .map(LoopRequest.Stopped::kept);
+        }
+        return besideServer().isPresent() && !mayRefuse
+                ? Optional.empty()
+                : ask(
+                        each -> each.checkpointAll(mayRefuse),
+                        Notice.Wait.COMMON_CHECKPOINT,
+                        CHECKPOINT_SECONDS,
+                        "the workers' checkpoint");
+    }
+
+    boolean isFinishing() {
+        return hub.filter(LoopHub::isFinishing).isPresent();
+    }
+
+    /** As {@link LoopHub#claimStop}. */
+    boolean claimStop() {
+        return hub.map(LoopHub::claimStop).orElse(true);
     }
 
     private Optional<KeptAtStop> ownCheckpoint() {

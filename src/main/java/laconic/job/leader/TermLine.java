@@ -156,7 +156,7 @@ final class TermLine implements JoinServer.Votes, RunCall.Service {
             Path folder = directory.join().folder().path();
             switch (call) {
                 case MIRROR -> RowCopies.serve(folder, out, () -> !end.isDone());
-                case STOP -> stop(out);
+                case STOP -> stop(in.readBoolean(), out);
                 case REMOVE -> remove(in.readUTF(), out);
                 case LOG, OUTPUT -> LogSender.serve(call, in, out, folder, closed, () -> hasSuccessor);
                 case MODEL -> sendModel(out);
@@ -181,22 +181,19 @@ final class TermLine implements JoinServer.Votes, RunCall.Service {
     }
 
     private void remove(String name, DataOutputStream out) throws IOException {
-        if (!Pass.isName(name) || !ask(isStored -> new Term.RemovalRequested(name, isStored))) {
-            throw new IOException("the leader cannot store a removal now");
-        }
-        out.writeBoolean(true);
+        out.writeBoolean(Pass.isName(name) && ask(isStored -> new Term.RemovalRequested(name, isStored)));
     }
 
-    private void stop(DataOutputStream out) throws IOException, InterruptedException {
+    private void stop(boolean isForced, DataOutputStream out) throws IOException, InterruptedException {
         CompletableFuture<Term.Stopped> stopped = new CompletableFuture<>();
-        term.accept(new Term.StopRequested(stopped));
+        term.accept(new Term.StopRequested(isForced, stopped));
         try {
             CompletableFuture.anyOf(stopped, end).get();
             if (!stopped.isDone()) {
                 throw new IOException("the leader has ended");
             }
             out.writeUTF(stopped.get().sentence());
-            out.writeBoolean(stopped.get().lacksBackup());
+            out.writeUTF(stopped.get().result().name());
         } catch (ExecutionException e) {
             throw new IOException(e.getCause().getMessage(), e);
         }

@@ -60,14 +60,13 @@ record Continuation(KeptRun run) {
     void refuseOtherMethod(JoinTraining typed) {
         Optional<String> begun = stored(List.of()).preset().map(Preset::name);
         Optional<String> asked = typed.read().preset().map(Preset::name);
-        if (asked.isEmpty() && begun.isPresent() && typed.experiment().asksForAutomatic()) {
-            asked = Optional.of("auto");
-        }
-        if (asked.isPresent() && !asked.equals(begun)) {
+        boolean wantsAutomatic = asked.isEmpty() && typed.experiment().asksForAutomatic();
+        if (wantsAutomatic ? !stored(List.of()).isAutomatic() : asked.isPresent() && !asked.equals(begun)) {
+            String wish = wantsAutomatic ? "local.steps=auto or --method auto" : "--method " + asked.get();
+            String was = begun.map(name -> "with --method " + name)
+                    .orElse(wantsAutomatic ? "with fixed settings" : "without --method");
             throw new BadInputException(
-                    "--method " + asked.get() + " is not allowed with --continue; the run has begun "
-                            + begun.map(name -> "with --method " + name).orElse("without --method")
-                            + ", and keeps its method");
+                    wish + " is not allowed with --continue; the run has begun " + was + ", and keeps its method");
         }
     }
 

@@ -45,6 +45,11 @@ public record RunChoice(WorkerFolders folders, Path runs, Path out, boolean anew
             List<RunFolder> replaced,
             String sentence) {}
 
+    /** The folder in which this command's run directories are. */
+    public Path parent() {
+        return out == null ? runs : out.toAbsolutePath().normalize().resolveSibling("");
+    }
+
     /** @throws BadInputException if the command may mean several runs, or none */
     public Meant decide(JoinTraining typed) throws IOException {
         Continuation continuation = continues ? new Continuation(toContinue(typed)) : null;
@@ -72,12 +77,13 @@ public record RunChoice(WorkerFolders folders, Path runs, Path out, boolean anew
                 }
             } else if (continues ? continuation.run().equals(kept) : out != null || !isUnused) {
                 String sentence = "continuing the run in " + each.path() + "; --new would begin another";
+                boolean becomesFirst = continues && (isUnused || !each.record().command().continues());
                 return new Meant(
                         asked,
                         continuation,
                         each,
                         List.of(),
-                        continues ? continuation.sentence(asked.members()) : sentence);
+                        becomesFirst ? continuation.sentence(asked.members()) : sentence);
             }
         }
         if (!anew && !continues) {

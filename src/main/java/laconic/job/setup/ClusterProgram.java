@@ -159,7 +159,7 @@ public class ClusterProgram implements Program.Assembler {
     @Override
     public Program assemble(String text, List<Integer> nodes, Supplier<Path> folder) {
         checkAnnounced(text);
-        Trial stateless = early.trialFor(text, nodes).storing(WorkerStorage.in(folder));
+        Trial stateless = storing(early.trialFor(text, nodes), folder);
         Trial trial = persistent ? stateless.withLog() : stateless;
         try {
             prepare(trial, text, nodes, folder);
@@ -176,6 +176,11 @@ public class ClusterProgram implements Program.Assembler {
                 InjectedFaults.of(trial.experiment(), endpoint.orElse(null)),
                 trial.durability().mode(),
                 !(trial.method() instanceof GossipMethod gossip) || gossip.survives());
+    }
+
+    /** Gives a trial's workers their disks. */
+    protected Trial storing(Trial trial, Supplier<Path> folder) {
+        return trial.storing(WorkerStorage.in(folder));
     }
 
     /**

@@ -1,9 +1,16 @@
 package laconic.job.setup;
 
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import laconic.experiment.BadInputException;
+import laconic.process.Timeouts;
 import laconic.store.FolderProbe;
 import laconic.store.FolderProbe.Need;
 import laconic.store.WorkerFolders;
@@ -50,11 +57,29 @@ public final class JoinFolders {
     }
 
     private static void require(String role, Path folder, String setting, Need... needs) throws IOException {
-        Optional<String> lack = FolderProbe.lack(folder, needs);
+        Optional<String> lack = probe(role, folder, setting, needs);
         if (lack.isPresent()) {
             throw new BadInputException(
                     folder.toAbsolutePath() + " is unfit for " + role + ", because its file system cannot " + lack.get()
                             + "; name a folder on a disk or on NFS with " + setting);
+        }
+    }
+
+    /** A command touches its folders here first, so a mount that hangs ends it with a sentence. */
+    private static Optional<String> probe(String role, Path folder, String setting, Need... needs) throws IOException {
+        FutureTask<Optional<String>> probe = new FutureTask<>(() -> FolderProbe.lack(folder, needs));
+        Thread.ofPlatform().daemon().name("laconic-folder-probe").start(probe);
+        Duration timeout = Timeouts.current().disk();
+        try {
+            return probe.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
+        } catch (ExecutionException e) {
+            throw e.getCause() instanceof IOException cause ? cause : new IOException(e.getCause());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException();
+        } catch (TimeoutException e) {
+            throw new BadInputException(folder.toAbsolutePath() + " is unfit for " + role + ", because its disk has not"
+                    + " answered within " + timeout.toSeconds() + " s; name another folder with " + setting);
         }
     }
 }

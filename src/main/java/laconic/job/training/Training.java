@@ -339,7 +339,7 @@ public final class Training {
         String why = "nothing was left to happen";
         try {
             try {
-                host.run(trial, shown.andThen(watcher.apply(trial)));
+                host.run(trial, shown.andThen(version::onReport).andThen(watcher.apply(trial)));
             } catch (ClusterException e) {
                 why = clusterFailure.apply(e.getMessage());
                 throw e;

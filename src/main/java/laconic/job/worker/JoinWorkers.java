@@ -13,11 +13,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import laconic.experiment.BadInputException;
 import laconic.experiment.Experiment;
 import laconic.experiment.trial.Trial;
+import laconic.experiment.trial.WorkerStorage;
 import laconic.job.resume.KeptRun;
 import laconic.job.setup.ClusterProgram;
 import laconic.job.setup.JoinMembers;
@@ -26,12 +28,14 @@ import laconic.job.status.MachineNames;
 import laconic.job.training.Training;
 import laconic.node.Report;
 import laconic.node.ScriptQuestion;
+import laconic.node.WorkerDisk;
 import laconic.process.Timeouts;
 import laconic.report.FaultSummary;
 import laconic.script.message.KeptAtStop;
 import laconic.script.message.RemoteCalls;
 import laconic.script.process.ModelProcesses;
 import laconic.script.process.TrainingLoop;
+import laconic.store.CheckpointFolders;
 import laconic.store.RunLocks;
 import laconic.store.RunLogs;
 import laconic.store.RunRecord;
@@ -53,13 +57,15 @@ public final class JoinWorkers extends ClusterProgram {
      * @param leader tells the leader why this machine is refused. Empty on a first machine, and with {@code --server}: there a bad set-up
      *     ends a new run
      * @param results where this machine keeps its copy of an experiment's result; empty for nowhere
+     * @param spareParent as in {@link CheckpointFolders}
      */
     public record Setting(
             boolean isBesideServer,
             Map<String, String> variables,
             BiConsumer<Experiment, List<Integer>> admission,
             Optional<Consumer<String>> leader,
-            Function<Experiment, Optional<ResultFolder.Places>> results) {}
+            Function<Experiment, Optional<ResultFolder.Places>> results,
+            Path spareParent) {}
 
     /** The checkpoints of a run with slices or a training loop. */
     private record Kept(KeptRun run, boolean isSliced, boolean outlivesEnd) {}
@@ -139,6 +145,18 @@ public final class JoinWorkers extends ClusterProgram {
     /** Lets the leader tell this machine from another one of the same name. */
     public void identify(String id) {
         tag = Optional.of(MachineNames.tag(setup.machine(), id));
+    }
+
+    @Override
+    protected Trial storing(Trial trial, Supplier<Path> folder) {
+        Map<Integer, Optional<CheckpointFolders>> all = new ConcurrentHashMap<>();
+        IntFunction<Optional<CheckpointFolders>> ofWorker = worker -> all.computeIfAbsent(
+                worker,
+                absent -> Optional.ofNullable(folder.get())
+                        .map(each -> new CheckpointFolders(each, setting.spareParent, worker)));
+        trial.processes().ifPresent(each -> each.setCheckpointFolders(ofWorker));
+        return trial.storing(new WorkerStorage(
+                worker -> ofWorker.apply(worker).map(WorkerDisk.class::cast).orElse(WorkerDisk.NONE), folder));
     }
 
     @Override

@@ -200,7 +200,7 @@ public final class LocalWorkers implements WorkersPort {
     public CompletableFuture<Optional<String>> record(DismissalCause cause) {
         return calls.get(() -> {
             switch (cause) {
-                case STOPPED, INTERRUPTED -> program.recordStop(cause == DismissalCause.STOPPED);
+                case STOPPED, REQUESTED, INTERRUPTED -> program.recordStop(cause.hasCheckpoint());
                 case FAILED -> program.recordFailure();
                 case FINISHED, OTHER -> {}
             }

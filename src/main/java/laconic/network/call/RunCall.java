@@ -13,9 +13,9 @@ import laconic.process.Timeouts;
 public enum RunCall {
     /** The answer is the stream of a {@link laconic.store.FolderMirror}. */
     MIRROR(Hello.Purpose.MIRROR, true),
-    /** The answer is a sentence, when the run has stopped, and whether a keeper lacks its checkpoint. */
+    /** The request is whether the stop is forced. The answer is a sentence, and the name of the result. */
     STOP(Hello.Purpose.STOP, true),
-    /** The request is a name. One byte comes back when that name's token is revoked. */
+    /** The request is a name. The answer is whether the removal is stored. */
     REMOVE(Hello.Purpose.REMOVE, true),
     /** The answer is a worker's output, which may have the secrets of that worker's machine. */
     OUTPUT(Hello.Purpose.OUTPUT, true),

@@ -1,5 +1,6 @@
 package laconic.node.gossip;
 
+import java.util.Optional;
 import laconic.compress.coding.DecodeException;
 import laconic.compress.coding.SavedState;
 import laconic.compress.coding.StateReader;
@@ -49,21 +50,20 @@ final class PeerCheckpoints {
         if (tick < 0) {
             schedule.restart(began);
         }
-        boolean due = next != tick && tick >= 0 && !data.skipsCheckpoint(next) && isDue(next, began);
+        boolean mayWrite = next != tick && tick >= 0 && !data.skipsCheckpoint(next);
+        boolean isRegular = mayWrite && schedule.advance(tick, next, began);
+        boolean isWanted = mayWrite && data.wantsCheckpoint(next);
+        boolean isStopping = requestedAt != null && began - requestedAt < STOP_NANOS && next > tick;
         tick = next;
-        if (due && write(next, out)) {
-            data.checkpointed();
+        if (isWanted || isRegular && !isStopping) {
+            Optional<String> failure = attempt(next, out);
+            if (failure.isEmpty()) {
+                requestedAt = isWanted ? Long.valueOf(began) : requestedAt;
+                data.checkpointed();
+            } else if (isWanted) {
+                data.onCheckpointFailed(failure.get());
+            }
         }
-    }
-
-    private boolean isDue(long next, long now) {
-        boolean isRegular = schedule.advance(tick, next, now);
-        if (data.wantsCheckpoint(next)) {
-            requestedAt = now;
-            return true;
-        }
-        boolean isStopping = requestedAt != null && now - requestedAt < STOP_NANOS && next > tick;
-        return isRegular && !isStopping;
     }
 
     void write(long next) throws WorkerDisk.Failure {
@@ -72,15 +72,20 @@ final class PeerCheckpoints {
 
     /** Returns whether the checkpoint is on the disk. */
     boolean write(long next, Outbox out) {
+        return attempt(next, out).isEmpty();
+    }
+
+    /** Returns the disk's error. */
+    private Optional<String> attempt(long next, Outbox out) {
         long began = out.nanos();
         try {
             write(next);
             schedule.written(began, out.nanos());
-            return true;
+            return Optional.empty();
         } catch (WorkerDisk.Failure e) {
             warn("write a checkpoint: " + e.getMessage(), out);
             schedule.restart(out.nanos());
-            return false;
+            return Optional.of(String.valueOf(e.getMessage()));
         }
     }
 

@@ -2,6 +2,7 @@ package laconic.node.slice;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import laconic.compress.coding.DecodeException;
 import laconic.compress.coding.Ring;
@@ -32,7 +33,10 @@ final class ModelCheckpoints {
     private Ring aside;
 
     private long began;
-    private boolean hasFailed;
+
+    /** Of the last write that has ended. */
+    private Optional<String> failure = Optional.empty();
+
     private boolean warned;
 
     ModelCheckpoints(SliceSetup setup, int worker, WorkerDisk disk) {
@@ -93,14 +97,18 @@ final class ModelCheckpoints {
         }
         began = out.nanos();
         // After a failure the loop must keep the state that belongs to the last intact checkpoint.
-        aside = setup.fetchesInPlace() && !wanted && !hasFailed ? disk.ring(Long.MAX_VALUE / 2) : null;
+        aside = setup.fetchesInPlace() && !wanted && failure.isEmpty() ? disk.ring(Long.MAX_VALUE / 2) : null;
         StateWriter state = new StateWriter().borrowing(true).number(round);
         model(slices).forEach(aside == null ? each -> each.save(state) : each -> LentReplica.save(each, aside, state));
         writing = disk.writeLater(state.saved());
         if (aside == null) {
             awaitWrite(out);
         }
-        return !hasFailed;
+        return failure.isEmpty();
+    }
+
+    Optional<String> failure() {
+        return failure;
     }
 
     /**
@@ -121,9 +129,9 @@ final class ModelCheckpoints {
     private void awaitWrite(Outbox out) {
         try {
             schedule.written(began, began + writing.await());
-            hasFailed = false;
+            failure = Optional.empty();
         } catch (WorkerDisk.Failure e) {
-            hasFailed = true;
+            failure = Optional.of(String.valueOf(e.getMessage()));
             warn("write a checkpoint: " + e.getMessage(), out);
             schedule.restart(out.nanos());
         }

@@ -106,9 +106,14 @@ public final class SlicedNode implements Node {
         assigned = !returning;
         checkpoints = new ModelCheckpoints(setup, self, disk);
         gradient = new SharedGradient(data, slices, round -> {
-            if (!data.skipsCheckpoint(round)
-                    && checkpoints.writeIfDue(round, data.wantsCheckpoint(round), workers, out)) {
+            if (data.skipsCheckpoint(round)) {
+                return;
+            }
+            boolean isWanted = data.wantsCheckpoint(round);
+            if (checkpoints.writeIfDue(round, isWanted, workers, out)) {
                 data.checkpointed();
+            } else if (isWanted) {
+                checkpoints.failure().ifPresent(data::onCheckpointFailed);
             }
         });
         boolean isLarge = slices.methods().get(0) instanceof RangedMethod; // Else a server's heap has the old answers.

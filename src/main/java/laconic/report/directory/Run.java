@@ -60,6 +60,15 @@ public record Run(
         return StoredText.cause(String.valueOf(summary.get("stop_reason")));
     }
 
+    /** As {@link RunEnd#word}, also for an earlier release's summary. */
+    public String outcome() {
+        return RunEnd.current(text("outcome"), cause());
+    }
+
+    public boolean isFinished() {
+        return outcome().equals(RunEnd.FINISHED.word());
+    }
+
     /** One value per evaluated round; NaN where unknown. */
     public double[] column(Column column) {
         return rounds.stream().mapToDouble(row -> row.get(column)).toArray();

@@ -15,7 +15,6 @@ import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import laconic.node.Column;
-import laconic.node.Report.Finished.Cause;
 import laconic.node.event.Count;
 import laconic.report.directory.NumberText;
 import laconic.report.directory.Run;
@@ -53,7 +52,7 @@ public final class Comparison {
 
     /** The run's outcome: stopped, diverged, interrupted or failed. */
     private static String end(Run run) {
-        return run.cause() == Cause.INTERRUPTED ? "interrupted" : run.text("outcome");
+        return run.outcome();
     }
 
     /** The table's columns for these runs; without time if none is modelled, and without validation if no trainer has any. */

@@ -198,7 +198,7 @@ public final class RunReport {
 
     /** These come from the last evaluation. A script's run that has not ended may have trained far beyond that. */
     private static String totals(Run run) {
-        boolean isBehind = run.hasScript() && !run.text("outcome").equals("stopped");
+        boolean isBehind = run.hasScript() && !run.isFinished();
         return isBehind && run.last(Column.ROUND) == 0
                 ? ""
                 : Tables.tile(
@@ -295,7 +295,7 @@ public final class RunReport {
                 new StringBuilder("<section><h2>Summary</h2>\n<div class=\"scroll\"><table class=\"summary\">\n");
         for (Map.Entry<String, Object> field : run.summary().entrySet()) {
             boolean isUnlogged =
-                    run.hasScript() && run.text("outcome").equals("stopped") && "NaN".equals(field.getValue());
+                    run.hasScript() && run.isFinished() && "NaN".equals(field.getValue());
             if (!isUnlogged
                     && !List.of(
                                     "warnings",

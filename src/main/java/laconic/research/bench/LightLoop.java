@@ -245,7 +245,7 @@ final class LightLoop implements Loop, Loop.Hands, Gradients {
     public void onLeft() {}
 
     @Override
-    public CompletableFuture<LoopRequest.Stopped> checkpointAll() {
+    public CompletableFuture<LoopRequest.Stopped> checkpointAll(boolean mayRefuse) {
         return completedFuture(null);
     }
 

@@ -64,6 +64,9 @@ public final class LoopHub extends NodeWrapper {
     private volatile boolean hasStarted;
     private volatile Report.Finished end;
 
+    /** Completes with true at a stop, or with false when the end is reported. */
+    private final CompletableFuture<Boolean> isStopped = new CompletableFuture<>();
+
     /** The refusal that has ended the run; null for none. */
     private ScriptFailure refusal;
 
@@ -320,23 +323,37 @@ public final class LoopHub extends NodeWrapper {
         });
     }
 
-    /** The run is about to stop. Any thread may call this. */
-    public void expectStop() {
-        sites.expectStop();
-        board.expectStop();
+    /** Whether the run is about to stop. Any thread may call this. */
+    public void expectStop(boolean whether) {
+        sites.expectStop(whether);
+        board.expectStop(whether);
     }
 
-    /** Before a stop: what the first worker that answers {@link LoopRequest.CheckpointAll} has kept; null for nothing. Any thread may call this. */
-    public CompletableFuture<KeptAtStop> checkpointAll() {
-        return checkpointAll(0);
+    /** Whether the training is complete, so that the run only waits for its scripts. Any thread may call this. */
+    public boolean isFinishing() {
+        return end != null && end.outcome() == Report.Outcome.STOPPED;
     }
 
-    private CompletableFuture<KeptAtStop> checkpointAll(int worker) {
+    /** A run either stops or ends. Returns false if its end is reported already. Otherwise none will be. Any thread may call this. */
+    public boolean claimStop() {
+        return isStopped.complete(true) || isStopped.join();
+    }
+
+    /**
+     * Before a stop: what the first worker that answers {@link LoopRequest.CheckpointAll} has kept; null for nothing. Any thread may call this.
+     *
+     * @param mayRefuse as in {@link laconic.script.worker.Loop#checkpointAll}
+     */
+    public CompletableFuture<KeptAtStop> checkpointAll(boolean mayRefuse) {
+        return checkpointAll(0, new LoopRequest.CheckpointAll(mayRefuse));
+    }
+
+    private CompletableFuture<KeptAtStop> checkpointAll(int worker, LoopRequest.CheckpointAll request) {
         return worker == plan.n() || !isRunning()
                 ? CompletableFuture.completedFuture(null)
-                : calls.call(worker, new LoopRequest.CheckpointAll())
+                : calls.call(worker, request)
                         .thenCompose(answer -> answer == null
-                                ? checkpointAll(worker + 1)
+                                ? checkpointAll(worker + 1, request)
                                 : CompletableFuture.completedFuture(answer.kept()));
     }
 
@@ -352,7 +369,8 @@ public final class LoopHub extends NodeWrapper {
         return isRunning() ? files.current() : CompletableFuture.completedFuture(null);
     }
 
-    private boolean isRunning() {
+    /** Any thread may call this. */
+    public boolean isRunning() {
         return hasStarted && end == null;
     }
 
@@ -391,7 +409,9 @@ public final class LoopHub extends NodeWrapper {
             long present =
                     exits.stream().filter(exit -> exit.getNow(null) != null).count();
             failure(errors).ifPresent(it -> end = end.failed(it.cause(errors).sentence(board.names())));
-            host().report(failed ? withError(errors) : withEarlyEnds(present));
+            if (isStopped.complete(false)) {
+                host().report(failed ? withError(errors) : withEarlyEnds(present));
+            }
         });
     }
 

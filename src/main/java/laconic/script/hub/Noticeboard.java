@@ -215,8 +215,8 @@ final class Noticeboard {
     }
 
     /** No further report may come, so logged numbers no longer wait for one. Any thread may call this. */
-    void expectStop() {
-        isStopping = true;
+    void expectStop(boolean whether) {
+        isStopping = whether;
     }
 
     private void reportGpus() {

@@ -120,8 +120,8 @@ final class SiteWatch {
     }
 
     /** The run is about to stop, so a site that leaves now does not drop out. Any thread may call this. */
-    void expectStop() {
-        isStopping = true;
+    void expectStop(boolean whether) {
+        isStopping = whether;
     }
 
     private boolean needsAll() {

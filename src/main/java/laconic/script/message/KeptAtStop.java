@@ -6,7 +6,7 @@ public sealed interface KeptAtStop {
     /** For the user of the machine that has asked. */
     String sentence();
 
-    /** For the users of the other machines. Each of them names the step of its own checkpoint. */
+    /** For the users of the other machines. */
     default String sentenceForOthers() {
         return sentence();
     }
@@ -16,7 +16,11 @@ public sealed interface KeptAtStop {
         return this instanceof Written;
     }
 
-    /** A new checkpoint of the model and of the script's state. */
+    /**
+     * A new checkpoint of the model and of the script's state.
+     *
+     * @param step from which the run will go on
+     */
     record Written(long step) implements KeptAtStop {
         @Override
         public String sentence() {
@@ -25,7 +29,7 @@ public sealed interface KeptAtStop {
 
         @Override
         public String sentenceForOthers() {
-            return "the checkpoint is written";
+            return sentence() + ", and the run will go on from there";
         }
     }
 
@@ -46,12 +50,17 @@ public sealed interface KeptAtStop {
         }
     }
 
-    /** Nothing new, because of this error of the disk. */
+    /** @param error names the machine, its folder and the cause */
     record Unwritable(String error) implements KeptAtStop {
         @Override
         public String sentence() {
-            return "this machine cannot write a checkpoint (" + error
-                    + "), so the steps since its last one are lost, unless another machine has them";
+            return "a checkpoint cannot be written (" + error
+                    + "), so the steps since the last one are lost, unless another machine has them";
+        }
+
+        @Override
+        public String sentenceForOthers() {
+            return "a checkpoint cannot be written, so the steps since the last one are lost, unless another machine has them";
         }
     }
 }

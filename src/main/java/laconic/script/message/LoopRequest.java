@@ -37,7 +37,7 @@ public sealed interface LoopRequest<R> {
     record Abort() implements OfHub<Ended> {}
 
     /** Before a stop: has the worker ask all for a {@link Checkpoint}. The result is that of {@link laconic.script.worker.Loop#checkpointAll}. */
-    record CheckpointAll() implements OfHub<Stopped> {}
+    record CheckpointAll(boolean mayRefuse) implements OfHub<Stopped> {}
 
     /** @param kept null if the workers have kept nothing */
     record Stopped(KeptAtStop kept) {}
@@ -112,8 +112,24 @@ public sealed interface LoopRequest<R> {
     /** The run's initial model, as little-endian numbers. */
     record Start() implements ToScript<Bulk> {}
 
-    /** Writes a checkpoint in this round, or in the next one that the worker takes part in. The result is the checkpoint's round. */
-    record Checkpoint(long round) implements ToScript<Long> {}
+    /**
+     * Writes a checkpoint in this round, or in the next one that the worker takes part in.
+     *
+     * @param mayRefuse whether the run trains on after a failure. The checkpoint must then be in its usual place
+     */
+    record Checkpoint(long round, boolean mayRefuse) implements ToScript<Saved> {}
+
+    /** @param kept the checkpoint of this round, or why there is none */
+    record Saved(long round, KeptAtStop kept) {}
+
+    /** Tries whether the disk would take a checkpoint. The result has {@link KeptAtStop.Unwritable} if not. */
+    record ProbeDisk() implements ToScript<Stopped> {}
+
+    /** The run stops with the {@link Checkpoint} of this round, and will go on from this step. */
+    record StopAt(long round, long step) implements ToScript<Boolean> {}
+
+    /** The run trains on, in spite of the last {@link Checkpoint}. */
+    record TrainOn() implements ToScript<Void> {}
 
     /** A worker's trainer has stopped early, so all do. */
     record StopEarly() implements ToScript<Void> {}

@@ -1,11 +1,16 @@
 package laconic.script.process;
 
 import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import laconic.node.Report;
 import laconic.process.Notice;
+import laconic.script.message.KeptAtStop;
 import laconic.script.message.LoopRequest;
+import laconic.script.worker.CommonCheckpoint;
 import laconic.script.worker.Peers;
 
 /** Asks all workers for a checkpoint of one round, when a run stops. Gossiping peers first take their mean. */
@@ -15,6 +20,28 @@ final class CommonStop {
     private static final int MEAN_TURNS = 16;
 
     private static final Duration MEAN_OF_STOP_MAX = Duration.ofMinutes(2);
+
+    /** A second request comes so much earlier, but at most so many rounds. */
+    private static final long LEAD_NANOS = 1_000_000_000;
+
+    private static final int LEAD_MAX = 30;
+
+    /** The wait until all workers know the step of the stop. Nothing is lost without that. */
+    private static final long AGREEMENT_NANOS = 2_000_000_000;
+
+    /** The calls to all workers. A worker that is lost or returning answers null. */
+    private record Answers<R>(List<CompletableFuture<R>> calls) {
+        CompletableFuture<Void> all() {
+            return CompletableFuture.allOf(calls.toArray(CompletableFuture[]::new));
+        }
+
+        List<R> arrived() {
+            return calls.stream()
+                    .map(each -> each.getNow(null))
+                    .filter(Objects::nonNull)
+                    .toList();
+        }
+    }
 
     private final PublishedState published;
     private final Peers peers;
@@ -46,18 +73,71 @@ final class CommonStop {
         }
     }
 
-    /** As {@link TrainingLoop#requestCheckpoints}. */
-    void requestCheckpoints() {
-        long roundNanos = times.roundNanos();
-        long round = models.round() + (roundNanos < RoundTimes.QUICK_ROUND_NANOS ? 2 : 1);
-        long meanNanos = gossips ? requestMeanOfStop(round) : 0;
-        CompletableFuture<?> all = peers.all(new LoopRequest.Checkpoint(round));
-        long patience = Math.min(times.lastTurn().toNanos(), RoundTimes.QUICK_ROUND_NANOS + 3 * roundNanos);
-        StopCheckpoint.within(Notice.current().limit(Notice.Wait.COMMON_CHECKPOINT, patience + meanNanos), all);
-        if (published.checkpoints.begun() != null) {
-            StopCheckpoint.within(
-                    Notice.current().limit(Notice.Wait.COMMON_CHECKPOINT, times.stopNanos() - patience), all);
+    /**
+     * As {@link TrainingLoop#checkpointAll}. If the round does not come, each worker will write the model that it holds. That ends its
+     * training, so a stop that may be refused tries the disks first.
+     *
+     * @param hasCheckpoints false if a single server stores the model, and the scripts only their states
+     * @return null if nothing is written, and nothing is known to be in the way
+     */
+    KeptAtStop checkpointAll(boolean hasCheckpoints, boolean hasOwnData, boolean mayRefuse) {
+        CommonCheckpoint rule = new CommonCheckpoint(hasOwnData || gossips);
+        Answers<LoopRequest.Saved> saved = hasCheckpoints ? requestOneRound(mayRefuse) : new Answers<>(List.of());
+        KeptAtStop kept = rule.of(saved.arrived()).orElse(null);
+        boolean isInDoubt = kept == null || kept.isWritten() && rule.needsAll() && !saved.all().isDone();
+        if (mayRefuse && isInDoubt) {
+            kept = probe(rule).orElse(kept);
         }
+        if (kept instanceof KeptAtStop.Written written) {
+            LoopRequest.StopAt stop = new LoopRequest.StopAt(CommonCheckpoint.round(saved.arrived()), written.step());
+            await(AGREEMENT_NANOS, peers.all(stop));
+        } else if (mayRefuse && kept != null) {
+            stopRound = null;
+            stopModel.set(null);
+            peers.all(new LoopRequest.TrainOn());
+        }
+        return kept;
+    }
+
+    /** Quick rounds may outrun a request. The continued run would then move a model, so a second request names a later round. */
+    private Answers<LoopRequest.Saved> requestOneRound(boolean mayRefuse) {
+        int lead = times.roundNanos() < RoundTimes.QUICK_ROUND_NANOS ? 2 : 1;
+        Answers<LoopRequest.Saved> saved = request(lead, mayRefuse);
+        boolean mayRepeat = !gossips && !Notice.current().isRunning() && saved.all().isDone();
+        return mayRepeat && !CommonCheckpoint.areOfOneRound(saved.arrived())
+                ? request(lead + (int) Math.min(LEAD_MAX, LEAD_NANOS / times.roundNanos()) + 1, mayRefuse)
+                : saved;
+    }
+
+    /** Gives up early if the rounds stand still. */
+    private Answers<LoopRequest.Saved> request(int lead, boolean mayRefuse) {
+        long roundNanos = times.roundNanos();
+        long round = models.round() + lead;
+        long meanNanos = gossips ? requestMeanOfStop(round) : 0;
+        Answers<LoopRequest.Saved> saved = new Answers<>(peers.each(new LoopRequest.Checkpoint(round, mayRefuse)));
+        long patience = Math.min(
+                times.lastTurn().toNanos(), RoundTimes.QUICK_ROUND_NANOS + Math.max(3, lead + 1) * roundNanos);
+        await(patience + meanNanos, saved.all());
+        if (published.checkpoints.begun() != null) {
+            await(times.stopNanos() - patience, saved.all());
+        }
+        return saved;
+    }
+
+    private Optional<KeptAtStop> probe(CommonCheckpoint rule) {
+        Answers<LoopRequest.Stopped> probed = new Answers<>(peers.each(new LoopRequest.ProbeDisk()));
+        CompletableFuture<Void> suffices = new CompletableFuture<>();
+        probed.calls.forEach(call -> call.thenAccept(answer -> {
+            if (answer != null && answer.kept() == null && !rule.needsAll()) {
+                suffices.complete(null);
+            }
+        }));
+        await(times.stopNanos(), CompletableFuture.anyOf(suffices, probed.all()));
+        return rule.ofProbes(probed.arrived());
+    }
+
+    private static void await(long nanos, CompletableFuture<?> answers) {
+        StopCheckpoint.within(Notice.current().limit(Notice.Wait.COMMON_CHECKPOINT, nanos), answers);
     }
 
     /** Returns the time that the mean may take; 0 if the stop has no time for one. The checkpoint matters more. */

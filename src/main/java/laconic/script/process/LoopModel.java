@@ -78,6 +78,7 @@ final class LoopModel extends WorkerModel<LoopModel.Result> {
         if (checkpointed) {
             checkpointed = false;
             fields.put(ScriptRequest.Steps.KEEP, true);
+            fields.putAll(processes.loop(worker).stop.place());
         }
         RoundSettings automatic = processes.automatic();
         ScriptRequest request = new ScriptRequest.Steps(
@@ -156,7 +157,7 @@ final class LoopModel extends WorkerModel<LoopModel.Result> {
 
     @Override
     public boolean wantsCheckpoint(long round) {
-        return processes.loop(worker).wantsCheckpoint(round);
+        return processes.loop(worker).stop.isWanted(round);
     }
 
     @Override
@@ -173,12 +174,18 @@ final class LoopModel extends WorkerModel<LoopModel.Result> {
     public boolean skipsCheckpoint(long round) {
         ModelDescription model = processes.begun().join();
         boolean mayBePinned = model.ownData() && model.ownPace();
-        return mayBePinned && processes.loop(worker).postponesCheckpoint(round) || isCheckpointPinned();
+        TrainingLoop loop = processes.loop(worker);
+        return mayBePinned && loop.postponesCheckpoint(round) || isCheckpointPinned() || loop.stop.isFinal();
     }
 
     @Override
     public void checkpointed() {
         checkpointed = true;
+    }
+
+    @Override
+    public void onCheckpointFailed(String error) {
+        processes.loop(worker).stop.onFailure(error);
     }
 
     @Override

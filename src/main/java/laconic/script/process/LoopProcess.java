@@ -33,6 +33,9 @@ final class LoopProcess {
     /** What each request for steps tells the script of the run. */
     final Map<String, Object> fields = new ConcurrentHashMap<>();
 
+    /** As {@link StopCheckpoint#place}. */
+    volatile Supplier<Map<String, Object>> place = Map::of;
+
     /** Whether the process has been asked for steps, and has not left the run. */
     private volatile boolean training;
 
@@ -151,10 +154,12 @@ final class LoopProcess {
     }
 
     private CompletableFuture<Void> save(Map<String, Object> request) {
+        Map<String, Object> placed = new HashMap<>(request);
+        placed.putAll(place.get());
         // Avoids a deadlock: the node waits for the save, and a script that prepares its return waits for the node.
         return published.away
                 ? CompletableFuture.completedFuture(null)
-                : process.withSession(open -> open.ask(request, JsonChannel.NO_BYTES));
+                : process.withSession(open -> open.ask(placed, JsonChannel.NO_BYTES));
     }
 
     /** The training loop's reply to another worker's request for its state; null if it has none. */

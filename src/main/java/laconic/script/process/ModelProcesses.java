@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import laconic.process.Script;
@@ -21,6 +22,7 @@ import laconic.script.choice.RoundSettings;
 import laconic.script.process.child.ProcessRank;
 import laconic.script.vector.Parameters;
 import laconic.script.vector.StoredVector;
+import laconic.store.CheckpointFolders;
 import laconic.store.TemporaryFolder;
 
 /**
@@ -47,6 +49,7 @@ public final class ModelProcesses implements AutoCloseable {
     private volatile RoundSettings automatic;
     private volatile String machineName;
     private volatile Optional<ResultCopy> resultCopy = Optional.empty();
+    private volatile IntFunction<Optional<CheckpointFolders>> checkpointFolders = worker -> Optional.empty();
     private volatile boolean isContinued;
     private volatile boolean leavesIfRefused;
     private volatile boolean leavesIfUnfit;
@@ -104,6 +107,15 @@ public final class ModelProcesses implements AutoCloseable {
     /** Makes the training loops write the result on this machine, too. Call it before any request. */
     public void setResultCopy(ResultCopy copy) {
         resultCopy = Optional.of(copy);
+    }
+
+    /** @param ofWorker the same objects that the workers' nodes write to. Call it before any request */
+    public void setCheckpointFolders(IntFunction<Optional<CheckpointFolders>> ofWorker) {
+        checkpointFolders = ofWorker;
+    }
+
+    Optional<CheckpointFolders> checkpointFolders(int worker) {
+        return checkpointFolders.apply(worker);
     }
 
     Optional<ResultCopy> resultCopy() {

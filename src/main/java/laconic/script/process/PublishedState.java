@@ -76,6 +76,8 @@ final class PublishedState {
     volatile SiteNote site;
     volatile List<Gpus.Gpu> gpus = List.of();
     volatile Runnable onDeparted = () -> {};
+    volatile Runnable onKept = () -> {};
+    volatile Consumer<String> onUnkept = error -> {};
     volatile Runnable onFirstJump = () -> {};
     volatile Consumer<String> onUnsaved = sentence -> {};
     final LoopCheckpoints checkpoints = new LoopCheckpoints();
@@ -124,8 +126,13 @@ final class PublishedState {
         } else if (fields.has("logged")) {
             logged.accumulateAndGet(loggedIn(fields.get("logged")), Logged::plus);
         } else if (fields.has("kept")) {
+            onKept.run();
             checkpoints.onKept(new LoopCheckpoints.Kept(
                     fields.get("kept").longValue(), fields.get("kept_step").longValue()));
+        } else if (fields.has("unkept")) {
+            onUnkept.accept(fields.get("unkept").textValue());
+            checkpoints.onFailure(
+                    fields.get("round").longValue(), fields.get("unkept").textValue());
         } else if (fields.has("tally")) {
             tally = JSON.convertValue(fields.get("tally"), Tally.class);
         } else if (fields.has("accident")) {

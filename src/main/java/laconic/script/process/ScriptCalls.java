@@ -94,7 +94,13 @@ final class ScriptCalls {
         } else if (request instanceof LoopRequest.NameDevice) {
             return script.begun().handle((model, e) -> model == null ? null : model.device());
         } else if (request instanceof LoopRequest.Checkpoint it && !published.away) {
-            return stop.request(it.round());
+            return stop.request(it);
+        } else if (request instanceof LoopRequest.ProbeDisk && !published.away) {
+            return stop.probe();
+        } else if (request instanceof LoopRequest.StopAt it) {
+            return stop.agree(it);
+        } else if (request instanceof LoopRequest.TrainOn) {
+            stop.cancel();
         } else if (request instanceof LoopRequest.StoredChoice && machine.automatic() instanceof EarlierChoice it) {
             return CompletableFuture.completedFuture(it.stored());
         } else if (request instanceof LoopRequest.HasStepped && published.hasStepped) {

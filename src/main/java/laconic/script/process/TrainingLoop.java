@@ -38,6 +38,8 @@ import laconic.script.vector.Parameters;
 import laconic.script.vector.Precision;
 import laconic.script.worker.Loop;
 import laconic.script.worker.Peers;
+import laconic.store.CheckpointFolders;
+import laconic.store.RunRecord;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -58,6 +60,7 @@ public final class TrainingLoop implements Loop {
     final ModelProcess script;
     final LoopProcess process;
     final WholeModels models;
+    final StopCheckpoint stop;
 
     private final int worker;
     private final ModelProcesses machine;
@@ -69,7 +72,6 @@ public final class TrainingLoop implements Loop {
     private final ReturnProgress returning;
     private final Departure departure;
     private final CommonStop commonStop;
-    private final StopCheckpoint stop;
 
     /** Null until {@link #joinRun}. */
     private volatile Joined joined;
@@ -90,6 +92,9 @@ public final class TrainingLoop implements Loop {
         published = script.published;
         process = new LoopProcess(script, worker);
         stop = new StopCheckpoint(published.checkpoints, process::saveStateAtStop);
+        process.place = stop::place;
+        published.onKept = stop::onStateSaved;
+        published.onUnkept = stop::onStateFailed;
         output = new ScriptOutput(script, worker);
         peers = new Peers(machine.workers(), this, local);
         models = new WholeModels(machine, process, peers);
@@ -117,6 +122,16 @@ public final class TrainingLoop implements Loop {
                 Map.of("sampled", of.sampled(), "first", of.firstRound(), "workers_min", of.workersMin()));
         process.fields.put("deadline", of.hasDeadline());
         process.fields.compute("folder", (key, before) -> Objects.toString(of.folder(), null));
+        Optional<CheckpointFolders> folders = machine.checkpointFolders(worker);
+        Optional<Path> folder = Optional.ofNullable(of.folder());
+        stop.storeIn(new StopCheckpoint.Disk(
+                Objects.requireNonNullElse(machine.machineName(), "worker " + worker),
+                folder,
+                folders,
+                (long) Float.BYTES * machine.begun().join().dimension()));
+        folders.ifPresent(each -> process.fields.put("spare", each.spare().toString()));
+        folders.flatMap(any -> folder)
+                .ifPresent(each -> process.fields.put("stopped", new RunRecord(each).lastStop()));
         if (machine.isContinued() && !hasTrained()) {
             process.fields.put(CONTINUES, true);
         }
@@ -179,24 +194,30 @@ public final class TrainingLoop implements Loop {
         return hasTrained() && folder() != null && joined.settings().hasCheckpoints();
     }
 
-    /** Asks all workers or peers for a checkpoint of one round, and waits for them. Gives up early if the rounds stand still. */
-    public void requestCheckpoints() {
-        if (writesCheckpoints() && !published.away && !isPinned()) {
-            commonStop.requestCheckpoints();
-        }
-    }
-
     @Override
     public void onCommonModel(long round) {
         process.fields.put("common", round);
     }
 
     @Override
-    public CompletableFuture<LoopRequest.Stopped> checkpointAll() {
-        return hasTrained() && !published.away
-                ? CompletableFuture.runAsync(this::requestCheckpoints, LoopProcesses.THREADS)
-                        .thenApply(done -> new LoopRequest.Stopped(stop.ofRequest()))
+    public CompletableFuture<LoopRequest.Stopped> checkpointAll(boolean mayRefuse) {
+        return takesPart()
+                ? CompletableFuture.supplyAsync(
+                        () -> new LoopRequest.Stopped(keptByAll(mayRefuse)), LoopProcesses.THREADS)
                 : CompletableFuture.completedFuture(null);
+    }
+
+    /** Whether this worker has the run's model. */
+    public boolean takesPart() {
+        return hasTrained() && !published.away;
+    }
+
+    private KeptAtStop keptByAll(boolean mayRefuse) {
+        if (published.checkpoints.mayBePinned()) {
+            return isPinned() ? new KeptAtStop.Pinned() : null;
+        }
+        boolean hasOwnData = machine.begun().join().ownData();
+        return commonStop.checkpointAll(joined.settings().hasCheckpoints(), hasOwnData, mayRefuse);
     }
 
     /** Keeps this worker's newest model and its script's state, before the worker ends. The result is that of {@link StopCheckpoint#write}. */
@@ -354,11 +375,6 @@ public final class TrainingLoop implements Loop {
     /** As {@link laconic.script.worker.LoopCheckpoints#isPostponed}. */
     boolean postponesCheckpoint(long round) {
         return published.checkpoints.isPostponed(round);
-    }
-
-    /** As {@link laconic.script.worker.LoopCheckpoints#isWanted}. */
-    boolean wantsCheckpoint(long round) {
-        return published.checkpoints.isWanted(round);
     }
 
     @Override

@@ -86,8 +86,12 @@ public interface Loop {
 
     void onLeft();
 
-    /** Asks all workers for a checkpoint of one round. The result is null outside the rounds. */
-    CompletableFuture<LoopRequest.Stopped> checkpointAll();
+    /**
+     * Asks all workers for a checkpoint of one round. The result is null outside the rounds.
+     *
+     * @param mayRefuse whether the run trains on if the result is {@link laconic.script.message.KeptAtStop.Unwritable}
+     */
+    CompletableFuture<LoopRequest.Stopped> checkpointAll(boolean mayRefuse);
 
     /** Makes the loop save its state beside the checkpoint of the final model. */
     void saveLastState(long rounds);

@@ -3,6 +3,8 @@ package laconic.script.worker;
 import java.util.concurrent.CompletableFuture;
 import laconic.script.message.Board;
 import laconic.script.message.Board.Pin;
+import laconic.script.message.KeptAtStop;
+import laconic.script.message.LoopRequest;
 
 /** Tracks a training loop's checkpoints, and the request for a last one before a stop. Thread-safe. */
 public final class LoopCheckpoints {
@@ -62,6 +64,11 @@ public final class LoopCheckpoints {
         return pin == Pin.LAST;
     }
 
+    /** As {@link #isPinned}, or a site is back, and has not heard yet whether a pin has begun without it. */
+    public synchronized boolean mayBePinned() {
+        return isPinned() || hasMissedRounds;
+    }
+
     /**
      * Whether a site's regular checkpoint must wait for the hub's next board. After an absence the model may have forgotten this site. Call
      * this in each round.
@@ -80,6 +87,37 @@ public final class LoopCheckpoints {
         wantedFrom = round;
         isBegun = false;
         return last.copy();
+    }
+
+    /**
+     * As {@link #request}, for {@link LoopRequest.Checkpoint}.
+     *
+     * @param place begins an error
+     */
+    public CompletableFuture<LoopRequest.Saved> answer(long round, String place) {
+        return request(round)
+                .handle((kept, e) -> e == null
+                        ? new LoopRequest.Saved(kept.round, new KeptAtStop.Written(kept.step))
+                        : new LoopRequest.Saved(
+                                round,
+                                new KeptAtStop.Unwritable(place + e.getCause().getMessage())));
+    }
+
+    /** The run does not stop after all. */
+    public synchronized void cancelRequest() {
+        wantedFrom = Long.MAX_VALUE;
+        isBegun = false;
+    }
+
+    /** The model or the script's state of this round is not on the disk. */
+    public void onFailure(long round, String error) {
+        CompletableFuture<Kept> requested;
+        synchronized (this) {
+            requested = isBegun && round >= begunRound ? last : null;
+        }
+        if (requested != null) {
+            requested.completeExceptionally(new IllegalStateException(error));
+        }
     }
 
     /** True once for each request: the node then writes the checkpoint. */

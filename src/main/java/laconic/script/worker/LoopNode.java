@@ -124,8 +124,8 @@ public final class LoopNode extends NodeWrapper {
         if (from != plan.hub()) {
             return loop.peers().answer(request);
         }
-        if (request instanceof LoopRequest.CheckpointAll) {
-            return loop.checkpointAll();
+        if (request instanceof LoopRequest.CheckpointAll it) {
+            return loop.checkpointAll(it.mayRefuse());
         }
         if (request instanceof LoopRequest.Export it) {
             Ranges replica = it.rounds() > it.after() && loop.hasTrained() ? node.heldModel(it.rounds()) : null;

@@ -61,10 +61,14 @@ public final class Peers {
                         .thenCompose(it -> it == null ? first(from + 1, ask) : CompletableFuture.completedFuture(it));
     }
 
-    public <R> CompletableFuture<List<R>> all(LoopRequest<R> request) {
-        List<CompletableFuture<R>> results = IntStream.range(0, workers)
+    public <R> List<CompletableFuture<R>> each(LoopRequest<R> request) {
+        return IntStream.range(0, workers)
                 .mapToObj(other -> call(other, request))
                 .toList();
+    }
+
+    public <R> CompletableFuture<List<R>> all(LoopRequest<R> request) {
+        List<CompletableFuture<R>> results = each(request);
         return CompletableFuture.allOf(results.toArray(CompletableFuture[]::new))
                 .thenApply(
                         done -> results.stream().map(each -> each.getNow(null)).toList());

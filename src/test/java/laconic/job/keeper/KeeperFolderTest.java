@@ -22,6 +22,14 @@ import org.junit.jupiter.api.Test;
 class KeeperFolderTest extends KeeperFixture {
 
     @Test
+    void aRemovalNeedsNoBackupAndOutlivesARestart() throws Exception {
+        assertThat(install("a").addRemovals(List.of("lima"))).containsExactly("lima");
+
+        assertThat(install("a").addRemovals(List.of("oslo", "lima"))).containsExactly("lima", "oslo");
+        assertThat(install("b").addRemovals(List.of())).isEmpty();
+    }
+
+    @Test
     void anOlderBackupNeverReplacesANewerOne() throws Exception {
         KeeperClient keeper = install("a");
         RunCopy early = train(keeper, "frozen", SESSION, 10);

@@ -60,7 +60,7 @@ class SiteWatchTest {
     @Test
     void noSiteDropsOutOfARunThatStops() {
         lima(10, 0, true);
-        watch.expectStop();
+        watch.expectStop(true);
         lima(10, 3, true);
 
         assertThat(said).isEmpty();

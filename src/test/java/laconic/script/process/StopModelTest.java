@@ -156,7 +156,7 @@ class StopModelTest {
                 return () -> called.complete(null);
             }
         });
-        loop.checkpointAll();
+        loop.checkpointAll(false);
         called.join();
         calls.flush(sent);
         return (LoopRequest.WantMean)

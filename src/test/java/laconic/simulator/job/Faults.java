@@ -313,9 +313,20 @@ final class Faults {
     private void stop() {
         if (world.shape.hasFixedLeader()) {
             signal(world.computers.get(0));
-        } else {
-            operator.stop();
+            return;
         }
+        if (world.stops.oneIn(5)) {
+            fillDisksThatMatter();
+        }
+        operator.stop();
+    }
+
+    /** One site's disk suffices. */
+    private void fillDisksThatMatter() {
+        List<Computer> victims =
+                world.shape.hasOwnData() ? List.of(world.stops.anyOf(world.computers)) : world.computers;
+        long until = begin(victims + "' state folders", Episode.STOP_ON_FULL_DISKS, world.stops.seconds(10, 30));
+        victims.forEach(each -> each.stateDisk.fillUntil(until));
     }
 
     /** As a NaN does, which makes a script take back its last steps. */

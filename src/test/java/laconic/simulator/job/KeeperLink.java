@@ -1,5 +1,6 @@
 package laconic.simulator.job;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -93,6 +94,16 @@ final class KeeperLink implements KeeperPort {
     @Override
     public CompletableFuture<Keeper.Stock> stock() {
         return call(0.1, keeper -> keeper.stock(world.now()));
+    }
+
+    /** It takes no time, and so no random draw. */
+    @Override
+    public CompletableFuture<List<String>> addRemovals(List<String> names) {
+        if (reached().isEmpty()) {
+            return CompletableFuture.failedFuture(new Unavailable("it does not answer"));
+        }
+        volume.removed.addAll(names);
+        return CompletableFuture.completedFuture(List.copyOf(volume.removed));
     }
 
     @Override

@@ -21,6 +21,8 @@ final class KeeperVolume {
     /** The machines whose scripts' files have arrived. */
     final Set<String> files = new TreeSet<>();
 
+    final Set<String> removed = new TreeSet<>();
+
     boolean hasResult;
 
     private final World world;

@@ -103,7 +103,7 @@ class LoopNodesTest {
         hub.onTimer(new Timer(Timer.Cause.CALL, 2), out);
         assertThat(loggedSteps()).containsExactly(8L, 7L);
 
-        hub.expectStop();
+        hub.expectStop(true);
         log(hub, 1, 9);
 
         assertThat(loggedSteps()).containsExactly(8L, 7L, 9L);

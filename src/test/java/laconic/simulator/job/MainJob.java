@@ -198,7 +198,7 @@ public final class MainJob {
                     && node instanceof LoopHub hub) {
                 on(
                         out,
-                        () -> hub.checkpointAll()
+                        () -> hub.checkpointAll(false)
                                 .thenCompose(said -> hub.newestModel())
                                 .thenAccept(file -> modelAtStop = file));
             }
@@ -226,7 +226,7 @@ public final class MainJob {
                 }
                 if (fate.is(Fate.Kind.STOP) && loop.worker == 0 && firstTrains) {
                     scripts.wantedCheckpoint = loop.round + 2;
-                    loop.peers().all(new LoopRequest.Checkpoint(scripts.wantedCheckpoint));
+                    loop.peers().all(new LoopRequest.Checkpoint(scripts.wantedCheckpoint, false));
                 }
             }
             long busyBefore = loop.busyUntil;

@@ -112,7 +112,7 @@ final class Operator {
                         leader -> {
                             CompletableFuture<Term.Stopped> answer = new CompletableFuture<>();
                             advice = "";
-                            leader.term.accept(new Term.StopRequested(answer));
+                            leader.term.accept(new Term.StopRequested(false, answer));
                             answer.whenComplete((stopped, refusal) -> Optional.ofNullable(stopped)
                                     .ifPresentOrElse(each -> onStopped(leader, each), retry));
                         },
@@ -120,11 +120,15 @@ final class Operator {
     }
 
     private void onStopped(Server leader, Term.Stopped answer) {
+        if (answer.result() == Term.Stopped.Result.REFUSED) {
+            story.tell("user", Episode.REFUSED_STOP, answer.sentence());
+            return;
+        }
         story.tell("user", Episode.STOP, answer.toString());
         if (answer.sentence().contains(REINSTALL) || answer.sentence().contains(Job.CONTINUATION)) {
             advice = answer.sentence();
             continuesAtOnce = dice.oneIn(2);
-            if (!answer.lacksBackup()) {
+            if (answer.result() == Term.Stopped.Result.STOPPED) {
                 world.progress.onSafeStop(leader);
             }
         }

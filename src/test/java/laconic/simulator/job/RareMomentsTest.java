@@ -114,7 +114,7 @@ class RareMomentsTest {
                     .flatMap(each -> each.serving().stream())
                     .findFirst()
                     .orElseThrow();
-            leader.term.accept(new Term.StopRequested(new CompletableFuture<>()));
+            leader.term.accept(new Term.StopRequested(false, new CompletableFuture<>()));
             world.clock.after(Clock.MILLI, leader.command::signal);
         });
 

@@ -90,6 +90,35 @@ class RemovalTest {
     }
 
     @Test
+    void withAKeeperARemovalOutlivesAllMachinesAndTheirDisks() {
+        CompletableFuture<List<String>> afterwards = new CompletableFuture<>();
+
+        run(
+                Shape::hasKeeper,
+                (world, leader) -> isStored.thenRun(() -> world.clock.after(0, () -> {
+                    for (Computer each : world.computers) {
+                        each.running().ifPresent(command -> command.kill(true));
+                        each.replaceDisks();
+                    }
+                    world.story.listen(episode -> {
+                        if (episode == Episode.LAST_STEP) {
+                            afterwards.complete(leader(world).command.removed);
+                        }
+                    });
+                })));
+
+        assertThat(isStored).isCompletedWithValue(true);
+        assertThat(afterwards).isCompletedWithValue(List.of(NAME));
+    }
+
+    @Test
+    void whileTheKeeperIsDownNoRemovalIsConfirmed() {
+        run(Shape::hasKeeper, (world, leader) -> world.keeper.crash(world.disturb(10 * Clock.SECOND)));
+
+        assertThat(isStored).isCompletedWithValue(false);
+    }
+
+    @Test
     void aLeaderThatIsCutOffConfirmsNoRemoval() {
         run(RemovalTest::hasStandbys, (world, leader) -> {
             BitSet alone = new BitSet();

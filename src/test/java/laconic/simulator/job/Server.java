@@ -62,6 +62,9 @@ final class Server implements ServerPort {
     /** Null until the run has begun. */
     private LoopHub hub;
 
+    /** The checkpoint that has allowed a stop; null for none. */
+    private Optional<KeptAtStop> tried;
+
     private Report.ModelFile model;
     private CompletableFuture<Void> recording = CompletableFuture.completedFuture(null);
     private long recordingSince;
@@ -387,22 +390,54 @@ final class Server implements ServerPort {
     }
 
     @Override
-    public CompletableFuture<Optional<KeptAtStop>> checkpointAll() {
-        isEnding = true;
+    public CompletableFuture<Optional<KeptAtStop>> tryCheckpoint() {
+        return commonCheckpoint(true).thenApply(kept -> {
+            boolean isRefused = kept.orElse(null) instanceof KeptAtStop.Unwritable;
+            tried = isRefused ? null : kept;
+            if (isRefused) {
+                hub.expectStop(false);
+            }
+            return kept;
+        });
+    }
+
+    private CompletableFuture<Optional<KeptAtStop>> commonCheckpoint(boolean mayRefuse) {
         CompletableFuture<KeptAtStop> kept = new CompletableFuture<>();
         if (hub != null && run.isOpen()) {
-            hub.expectStop();
-            hub.checkpointAll().thenAccept(kept::complete);
+            hub.expectStop(true);
+            hub.checkpointAll(mayRefuse).thenAccept(kept::complete);
         }
         command.mailbox.after(hub == null ? 0 : FOR_CHECKPOINT, () -> kept.complete(null));
-        return kept.thenApply(answer -> {
-            state = hub == null ? state : RunRecord.State.ofStop(answer != null && answer.isWritten());
-            return Optional.ofNullable(answer);
+        return kept.thenApply(Optional::ofNullable);
+    }
+
+    @Override
+    public boolean isFinishing() {
+        return hub != null && hub.isFinishing();
+    }
+
+    @Override
+    public boolean claimStop() {
+        return hub == null || hub.claimStop();
+    }
+
+    @Override
+    public CompletableFuture<Optional<KeptAtStop>> checkpointAll() {
+        isEnding = true;
+        return (tried == null ? commonCheckpoint(false) : CompletableFuture.completedFuture(tried)).thenApply(kept -> {
+            boolean isWritten = kept.filter(KeptAtStop::isWritten).isPresent();
+            state = hub == null ? state : RunRecord.State.ofStop(isWritten);
+            return kept;
         });
     }
 
     @Override
     public boolean isPersistent() {
+        return true;
+    }
+
+    @Override
+    public boolean hasRun() {
         return true;
     }
 

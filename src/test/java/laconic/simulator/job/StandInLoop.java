@@ -41,6 +41,7 @@ import laconic.script.message.Note;
 import laconic.script.message.ScriptExit;
 import laconic.script.message.SiteNote;
 import laconic.script.message.TimeSpent;
+import laconic.script.worker.CommonCheckpoint;
 import laconic.script.worker.Loop;
 import laconic.script.worker.LoopCheckpoints;
 import laconic.script.worker.Peers;
@@ -348,6 +349,11 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
     }
 
     @Override
+    public void onCheckpointFailed(String error) {
+        checkpoints.onFailure(Long.MAX_VALUE, error);
+    }
+
+    @Override
     public Peers peers() {
         return peers;
     }
@@ -356,7 +362,7 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
     public CompletableFuture<?> answer(LoopRequest.ToScript<?> request) {
         boolean isAhead = request instanceof LoopRequest.Value value && published / 10 > value.round();
         return request instanceof LoopRequest.Checkpoint it
-                ? checkpoints.request(it.round()).thenApply(LoopCheckpoints.Kept::round)
+                ? checkpoints.answer(it.round(), "worker " + worker + ": ")
                 : completedFuture(
                         Long.toString(isAhead ? publishedBefore : published).getBytes(StandardCharsets.UTF_8));
     }
@@ -455,13 +461,15 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
     }
 
     @Override
-    public CompletableFuture<LoopRequest.Stopped> checkpointAll() {
+    public CompletableFuture<LoopRequest.Stopped> checkpointAll(boolean mayRefuse) {
         if (!hasTrained()) {
             return completedFuture(null);
         }
         scripts.wantedCheckpoint = round + 2;
-        return peers.all(new LoopRequest.Checkpoint(scripts.wantedCheckpoint))
-                .thenApply(rounds -> new LoopRequest.Stopped(keptAtStop()));
+        return peers.all(new LoopRequest.Checkpoint(scripts.wantedCheckpoint, mayRefuse))
+                .thenApply(answers -> new LoopRequest.Stopped(new CommonCheckpoint(scripts.sites != null)
+                        .of(answers.stream().filter(Objects::nonNull).toList())
+                        .orElse(null)));
     }
 
     @Override

@@ -24,6 +24,9 @@ final class World {
     /** Lengthens some partitions. It takes no draw from the other streams, so it changes only the jobs that have such a partition. */
     final Dice lengths;
 
+    /** Fills disks before some stops. As {@link #lengths}, it changes only the jobs that have such a stop. */
+    final Dice stops;
+
     final Shape shape;
     final SharedProject project;
     final Scripts scripts;
@@ -53,6 +56,7 @@ final class World {
         fate = new Dice(random.split());
         delays = new Dice(random);
         lengths = new Dice(new SplittableRandom(~seed));
+        stops = new Dice(new SplittableRandom(seed + (1L << 32)));
         int n = shape.members().max();
         int steps = 2 * random.nextInt(40, 100);
         long[] stepNanos =
