@@ -75,6 +75,9 @@ class Loopback:
             words = *self._invitation, *members, *place, *options, "train.py", *arguments
             self._type(number, self.disk(number), "join", *words)
 
+    def pids(self) -> list[int]:
+        return [each.pid for each in self._commands.values()]
+
     def stop(self) -> int:
         """Returns the exit code of `laconic stop`, when all machines have ended."""
         self._type("stop", self.folder, "stop", *self._invitation)

@@ -7,6 +7,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -18,6 +19,7 @@ import java.util.zip.CRC32C;
 import laconic.node.Column;
 import laconic.node.Row;
 import laconic.node.event.Logged;
+import laconic.report.directory.LoggedCsv;
 import laconic.report.directory.RoundsCsv;
 
 /**
@@ -33,6 +35,7 @@ import laconic.report.directory.RoundsCsv;
 final class EventFile implements Closeable {
 
     private static final String PREFIX = "events.out.tfevents.";
+    private static final String SUFFIX = ".laconic";
     private static final double NANOS = 1e9;
     private static final int VARINT = 0;
     private static final int FIXED64 = 1;
@@ -41,6 +44,7 @@ final class EventFile implements Closeable {
 
     private static final int SESSION_START = 1;
 
+    private final Path file;
     private final OutputStream out;
     private final Clock clock;
     /** The wall-clock time of the rows' time 0, in seconds; NaN before the first row. */
@@ -54,7 +58,7 @@ final class EventFile implements Closeable {
      */
     EventFile(Path directory, Clock clock) throws IOException {
         this.clock = clock;
-        Path file = directory.resolve(PREFIX + clock.instant().getEpochSecond() + ".laconic");
+        file = directory.toAbsolutePath().resolve(PREFIX + clock.instant().getEpochSecond() + SUFFIX);
         out = Files.newOutputStream(file, StandardOpenOption.CREATE_NEW);
         Fields version = event(now());
         version.bytes(3, "brain.Event:2".getBytes(StandardCharsets.UTF_8));
@@ -67,14 +71,25 @@ final class EventFile implements Closeable {
         write(session);
     }
 
-    /** Begins the curves with what the run has recorded so far. The last of these rows gets the present time. */
-    void appendEarlier(List<Row> rows, List<Logged.Line> lines) throws IOException {
-        started = rows.isEmpty() ? Double.NaN : now() - rows.getLast().get(Column.TIME_S);
-        for (Row row : rows) {
-            append(row);
+    /**
+     * Begins the curves with what the run has recorded so far. Then deletes the run's earlier event files, whose points TensorBoard drops.
+     *
+     * @param last the newest row, which gets the present time; null if there is none
+     */
+    void appendEarlier(Row last, LoggedCsv logged) throws IOException {
+        if (last != null) {
+            started = now() - last.get(Column.TIME_S);
+            RoundsCsv.forEach(file.resolveSibling("rounds.csv"), this::append);
+            started = Double.NaN;
         }
-        append(lines);
-        started = Double.NaN;
+        logged.forEach(line -> append(List.of(line)));
+        try (DirectoryStream<Path> all = Files.newDirectoryStream(file.getParent(), PREFIX + "*" + SUFFIX)) {
+            for (Path each : all) {
+                if (!each.equals(file)) {
+                    Files.deleteIfExists(each);
+                }
+            }
+        }
     }
 
     /** Appends logged numbers. Each worker has a curve of its own, because TensorBoard drops the points after a step that goes back. */

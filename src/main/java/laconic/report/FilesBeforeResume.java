@@ -1,9 +1,12 @@
 package laconic.report;
 
 import java.io.IOException;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.channels.WritableByteChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,25 +28,46 @@ final class FilesBeforeResume {
             ScriptRecord.WARNINGS,
             ScriptRecord.NEW_WARNINGS);
 
+    /** These files are only appended to, replaced or deleted. So an open file keeps its bytes up to its length. */
+    private record Held(FileChannel bytes, long length, Object fileKey) {}
+
     /** Null for a missing file. */
-    private final Map<Path, byte[]> contents = new HashMap<>();
+    private final Map<Path, Held> files = new HashMap<>();
 
     FilesBeforeResume(Path directory) throws IOException {
         for (String name : NAMES) {
-            contents.put(directory.resolve(name), read(directory.resolve(name)));
+            Path file = directory.resolve(name);
+            files.put(file, Files.exists(file) ? new Held(FileChannel.open(file), Files.size(file), key(file)) : null);
         }
     }
 
-    private static byte[] read(Path file) throws IOException {
-        return Files.exists(file) ? Files.readAllBytes(file) : null;
+    private static Object key(Path file) throws IOException {
+        return Files.readAttributes(file, BasicFileAttributes.class).fileKey();
     }
 
     void restore() throws IOException {
-        for (Map.Entry<Path, byte[]> file : contents.entrySet()) {
-            if (file.getValue() == null) {
-                Files.deleteIfExists(file.getKey());
-            } else if (!Arrays.equals(file.getValue(), read(file.getKey()))) {
-                AtomicFile.write(file.getKey(), out -> out.write(file.getValue()));
+        for (Map.Entry<Path, Held> each : files.entrySet()) {
+            Path file = each.getKey();
+            Held held = each.getValue();
+            if (held == null) {
+                Files.deleteIfExists(file);
+            } else if (!Files.exists(file) || Files.size(file) != held.length || !key(file).equals(held.fileKey)) {
+                AtomicFile.write(file, out -> copy(held, Channels.newChannel(out)));
+            }
+        }
+        release();
+    }
+
+    private static void copy(Held held, WritableByteChannel out) throws IOException {
+        for (long at = 0; at < Math.min(held.length, held.bytes.size()); ) {
+            at += held.bytes.transferTo(at, held.length - at, out);
+        }
+    }
+
+    void release() throws IOException {
+        for (Held held : files.values()) {
+            if (held != null) {
+                held.bytes.close();
             }
         }
     }

@@ -15,6 +15,7 @@ import java.util.function.Supplier;
 import laconic.experiment.Experiment;
 import laconic.experiment.data.SplitFile;
 import laconic.experiment.trial.Trial;
+import laconic.node.PastRows;
 import laconic.node.Report;
 import laconic.node.Row;
 import laconic.node.event.Count;
@@ -133,7 +134,9 @@ public final class Recorder implements Consumer<Report> {
         FilesBeforeResume earlier = trial.experiment().hasLoop() ? new FilesBeforeResume(directory) : null;
         Path file = directory.resolve("rounds.csv");
         SavedModels models = new SavedModels(directory, trial);
-        rows(file).forEach(models::updateBest); // The models of dropped rows are still on disk.
+        if (RoundsCsv.lastRound(file) >= 0) {
+            RoundsCsv.forEach(file, models::updateBest); // The models of dropped rows are still on disk.
+        }
         RoundsCsv rounds = RoundsCsv.continueAfter(file, newest);
         long due = due(trial, round);
         if (rounds.lastRound() != due && rounds.lastRound() != newest) {
@@ -146,7 +149,7 @@ public final class Recorder implements Consumer<Report> {
             recorder.participation =
                     ParticipationCsv.continueAfter(directory.resolve(ParticipationCsv.NAME), round - 1);
         }
-        List<Row> before = recorder.rows();
+        List<Row> before = recorder.pastRows();
         recorder.last = before.isEmpty() ? null : before.getLast();
         String where = round < 0 ? " from the beginning" : " after round " + round;
         // Training loops are far beyond their last row, and say themselves at which step they go on.
@@ -163,14 +166,16 @@ public final class Recorder implements Consumer<Report> {
                 StandardOpenOption.APPEND);
     }
 
-    /** The rows of an interrupted run, without a line that was cut short. */
-    private static List<Row> rows(Path file) throws IOException {
-        return RoundsCsv.lastRound(file) < 0 ? List.of() : RoundsCsv.read(file);
-    }
-
-    /** The rows so far, also those from before an interruption. */
+    /** The rows so far, also those from before an interruption; thinned if they are very many. */
     public synchronized List<Row> rows() throws IOException {
         return rounds.lastRound() < 0 ? List.of() : RoundsCsv.read(directory.resolve("rounds.csv"));
+    }
+
+    /** What a continued run's hub needs of the rows so far. */
+    public synchronized List<Row> pastRows() throws IOException {
+        PastRows past = new PastRows();
+        RoundsCsv.forEach(directory.resolve("rounds.csv"), past::add);
+        return past.all();
     }
 
     /** Waits until all rows so far are on the disk. */
@@ -188,7 +193,7 @@ public final class Recorder implements Consumer<Report> {
     /** Also writes TensorBoard's event file. Call before the first report. */
     public synchronized void recordEvents() throws IOException {
         events = new EventFile(directory, Clock.systemUTC());
-        events.appendEarlier(rows(), logged.read());
+        events.appendEarlier(last, logged);
     }
 
     @Override
@@ -226,9 +231,9 @@ public final class Recorder implements Consumer<Report> {
             } else if (report instanceof Report.Incident incident) {
                 incidents.take(incident);
             } else if (report instanceof Report.Script told && told.event() instanceof Logged.Lines numbers) {
-                logged.add(numbers.lines());
+                List<Logged.Line> news = logged.add(numbers.lines());
                 if (events != null) {
-                    events.append(numbers.lines());
+                    events.append(news);
                 }
             } else if (report instanceof Report.Script printed) {
                 script.take(printed);
@@ -362,6 +367,8 @@ public final class Recorder implements Consumer<Report> {
         workers.release().forEach(this::record);
         workers.nameAbsent();
         rounds.close();
+        logged.close();
+        script.close();
         if (participation != null) {
             participation.close();
         }
@@ -372,6 +379,9 @@ public final class Recorder implements Consumer<Report> {
             log.add("refused: " + refusal());
             earlier.restore();
             return;
+        }
+        if (earlier != null) {
+            earlier.release();
         }
         String why = finished == null ? reason : finished.reason();
         mean = last == null ? null : MeanModel.of(last, trial.problem());
@@ -438,8 +448,7 @@ public final class Recorder implements Consumer<Report> {
             summary.put("best_model", models.best());
         }
         script.addTo(summary);
-        LoggedCurves curves =
-                LoggedCurves.of(logged.read().stream().map(numbering()::of).toList());
+        LoggedCurves curves = LoggedCurves.of(logged, numbering());
         curves.addTo(summary);
         verdict.steps().ifPresent(steps -> steps.addTo(summary));
         summary.put("rows_trained", setbacks().rowsTrained());

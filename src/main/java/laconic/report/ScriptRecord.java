@@ -27,6 +27,7 @@ import laconic.node.event.WorkerNames;
 import laconic.report.directory.AtomicFile;
 import laconic.report.directory.ExperimentFile;
 import laconic.report.directory.LossRises;
+import laconic.report.directory.ProgressCsv;
 import laconic.report.directory.RunDirectory;
 import laconic.report.directory.SiteSummary;
 import laconic.report.directory.SummaryJson;
@@ -67,8 +68,8 @@ final class ScriptRecord {
     private SiteSummary sites = new SiteSummary(List.of());
     private int exitCode;
 
-    /** Null before this process's first progress. */
-    private ProgressClock clock;
+    private final ProgressCsv progressTable;
+    private final OutputRecord output;
 
     ScriptRecord(Path directory, Trial trial, TextLog log, WorkerRecord workers) throws IOException {
         this.directory = directory;
@@ -76,6 +77,8 @@ final class ScriptRecord {
         this.log = log;
         this.workers = workers;
         validations = new ValidationCsv(directory);
+        progressTable = new ProgressCsv(directory);
+        output = new OutputRecord(directory);
         if (Files.exists(directory.resolve(WARNINGS))) {
             Files.readAllLines(directory.resolve(WARNINGS))
                     .forEach(line -> warnings.put(StoredText.warning(line), line));
@@ -107,7 +110,9 @@ final class ScriptRecord {
         } else if (event instanceof RunEvent.Lacking found) {
             lacking = lacking.and(found);
         } else if (event instanceof RunEvent.Output && !trial.runsScripts()) { // Else the scripts write these files.
-            append(RunDirectory.scriptOutputOf(report.worker()), event.text());
+            output.append(report.worker(), event.text());
+        } else if (event instanceof RunEvent.Bar) {
+            output.setBar(report.worker(), event.text());
         } else if (event instanceof RunEvent.Refused) {
             refusal = names.in(event);
         } else if (event instanceof Limit now) {
@@ -128,15 +133,15 @@ final class ScriptRecord {
             Path file = directory.resolve("experiment.conf");
             AtomicFile.write(file, ExperimentFile.parse(Files.readString(file)).textWith(chosen));
         } else if (event instanceof LoopProgress progress) {
-            if (clock == null) { // An earlier release's file gets the columns that it lacks.
-                LoopProgress stored = RunDirectory.progress(directory);
-                AtomicFile.write(directory.resolve(RunDirectory.PROGRESS), LoopProgress.HEADER + stored.text());
-                clock = new ProgressClock(stored);
-            }
-            append(RunDirectory.PROGRESS, clock.follow(progress).text());
+            progressTable.add(progress);
         } else if (event instanceof RunEvent.Exit exit && exitCode == 0) {
             exitCode = exit.code();
         }
+    }
+
+    void close() throws IOException {
+        progressTable.close();
+        output.deleteBars();
     }
 
     private void add(RunEvent.Trouble warning) throws IOException {

@@ -15,8 +15,9 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import laconic.store.BoundedLog;
 
-/** Appends to a run's {@code log.txt}. Each line has its time of day. It is one write, so the recorder and the leader can share the file. */
+/** Appends to a run's {@code log.txt}. Each line has its time of day. The recorder and the leader share the file. */
 public record TextLog(Path directory, Clock clock) {
 
     public static final String NAME = "log.txt";
@@ -34,11 +35,11 @@ public record TextLog(Path directory, Clock clock) {
 
     public void add(ZonedDateTime time, String sentence) throws IOException {
         String line = TIME.format(time) + AFTER_TIME + inOneLine(sentence) + System.lineSeparator();
-        Files.write(
-                directory.resolve(NAME),
-                line.getBytes(StandardCharsets.UTF_8),
-                StandardOpenOption.CREATE,
-                StandardOpenOption.APPEND);
+        Path file = directory.resolve(NAME);
+        synchronized (TextLog.class) {
+            Files.write(file, line.getBytes(StandardCharsets.UTF_8), StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+            new BoundedLog(file).shorten();
+        }
     }
 
     /** Adds the sentences that the log does not have yet. The lines of earlier releases have no time. */

@@ -4,7 +4,7 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.File;
 import java.io.IOException;
-import java.io.RandomAccessFile;
+import java.io.OutputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -12,6 +12,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
@@ -29,15 +30,18 @@ import java.util.stream.Stream;
  */
 public final class FolderMirror {
 
-    /** Of a longer file only the beginning is copied, because the receiver holds a pass in memory. */
-    private static final int FILE_BYTES_MAX = 64 << 20;
+    private static final int BLOCK_BYTES = 1 << 16;
+
+    /** A copy of at least this size is worth {@linkplain #describe describing}. */
+    private static final int LONG_BYTES = 1 << 20;
 
     /** A file counts as appended to if so many of its last sent bytes are unchanged. */
     private static final int TAIL_BYTES = 4096;
 
+    /** @param modified null for a copy that the receiver has had before this stream */
     private record Sent(Object fileKey, FileTime modified, long length, byte[] tail) {}
 
-    private record Change(Path file, long offset, byte[] bytes) {}
+    private record Change(Path file, long offset, Path arrived) {}
 
     private final Path folder;
     private final Predicate<String> isCopied;
@@ -47,6 +51,33 @@ public final class FolderMirror {
     public FolderMirror(Path folder, Predicate<String> isCopied) {
         this.folder = folder;
         this.isCopied = isCopied;
+    }
+
+    /** For a receiver: tells the sender of its long copies, so that they do not travel again after a takeover or an outage. */
+    public void describe(DataOutputStream out) throws IOException {
+        for (String name : files(folder.toFile(), "").filter(isCopied).toList()) {
+            try (FileChannel copy = FileChannel.open(folder.resolve(name))) {
+                long length = copy.size();
+                if (length >= LONG_BYTES) {
+                    out.writeUTF(name);
+                    out.writeLong(length);
+                    out.write(tail(copy, length));
+                }
+            }
+        }
+        out.writeUTF("");
+        out.flush();
+    }
+
+    /** For a sender, before its first pass: reads what {@link #describe} has written. */
+    public void learn(DataInputStream in) throws IOException {
+        List<String> own = files(folder.toFile(), "").toList();
+        for (String name = in.readUTF(); !name.isEmpty(); name = in.readUTF()) {
+            Sent copy = new Sent(null, null, Math.max(LONG_BYTES, in.readLong()), in.readNBytes(TAIL_BYTES));
+            if (own.contains(name)) {
+                sent.put(name, copy);
+            }
+        }
     }
 
     public void sendPass(DataOutputStream out) throws IOException {
@@ -73,26 +104,24 @@ public final class FolderMirror {
     private void send(String name, DataOutputStream out) throws IOException {
         Path file = folder.resolve(name);
         BasicFileAttributes now = Files.readAttributes(file, BasicFileAttributes.class);
-        long length = Math.min(now.size(), FILE_BYTES_MAX);
         Sent before = sent.get(name);
-        boolean isSameFile = before != null && Objects.equals(before.fileKey, now.fileKey());
-        if (isSameFile && before.length == length && before.modified.equals(now.lastModifiedTime())) {
+        boolean mayBeSame =
+                before != null && (before.modified == null || Objects.equals(before.fileKey, now.fileKey()));
+        if (mayBeSame && before.length == now.size() && now.lastModifiedTime().equals(before.modified)) {
             return;
         }
         try (FileChannel in = FileChannel.open(file)) {
-            long offset = isSameFile && Arrays.equals(before.tail, tail(in, before.length)) ? before.length : 0;
-            byte[] bytes = read(in, offset, length);
+            long at = mayBeSame && Arrays.equals(before.tail, tail(in, before.length)) ? before.length : 0;
             out.writeUTF(name);
-            out.writeLong(offset);
-            out.writeInt(bytes.length);
-            out.write(bytes);
-            sent.put(
-                    name,
-                    new Sent(
-                            now.fileKey(),
-                            now.lastModifiedTime(),
-                            offset + bytes.length,
-                            tail(in, offset + bytes.length)));
+            out.writeLong(at);
+            byte[] block;
+            do {
+                block = read(in, at, Math.min(now.size(), at + BLOCK_BYTES));
+                out.writeInt(block.length);
+                out.write(block);
+                at += block.length;
+            } while (block.length > 0);
+            sent.put(name, new Sent(now.fileKey(), now.lastModifiedTime(), at, tail(in, at)));
         }
     }
 
@@ -109,30 +138,58 @@ public final class FolderMirror {
 
         private final List<Change> changes = new ArrayList<>();
 
-        /** Reads a pass for a copy in this folder. */
-        public Pass(DataInputStream in, Path copy) throws IOException {
+        /**
+         * Reads a pass for a copy in this folder.
+         *
+         * @param scratch a folder of this stream alone, on the disk of the copy. The bytes wait there
+         */
+        public Pass(DataInputStream in, Path copy, Path scratch) throws IOException {
             for (String name = in.readUTF(); !name.isEmpty(); name = in.readUTF()) {
                 Path file = copy.resolve(name).normalize();
-                long offset = in.readLong();
-                int length = in.readInt();
-                if (!file.startsWith(copy.normalize()) || length < 0 || length > FILE_BYTES_MAX) {
+                if (!file.startsWith(copy.normalize())) {
                     throw new IOException("the file " + name + " does not belong into a copy");
                 }
-                byte[] bytes = new byte[length];
-                in.readFully(bytes);
-                changes.add(new Change(file, offset, bytes));
+                Change change = new Change(file, in.readLong(), scratch.resolve(Integer.toString(changes.size())));
+                receive(in, change.arrived);
+                changes.add(change);
+            }
+        }
+
+        private static void receive(DataInputStream in, Path file) throws IOException {
+            try (OutputStream out = Files.newOutputStream(file)) {
+                for (int length = in.readInt(); length != 0; length = in.readInt()) {
+                    if (length < 0 || length > BLOCK_BYTES) {
+                        throw new IOException("a block of " + length + " bytes");
+                    }
+                    out.write(in.readNBytes(length));
+                }
             }
         }
 
         public void apply() throws IOException {
             for (Change each : changes) {
                 Files.createDirectories(each.file.getParent());
-                try (RandomAccessFile file = new RandomAccessFile(each.file.toFile(), "rw")) {
-                    file.setLength(each.offset);
-                    file.seek(each.offset);
-                    file.write(each.bytes);
+                if (each.offset == 0) {
+                    Files.move(each.arrived, each.file, StandardCopyOption.ATOMIC_MOVE);
+                } else {
+                    append(each);
                 }
             }
+        }
+
+        private static void append(Change change) throws IOException {
+            try (FileChannel file = FileChannel.open(change.file, StandardOpenOption.WRITE)) {
+                Files.copy(change.arrived, Channels.newOutputStream(file.truncate(change.offset).position(change.offset)));
+            }
+            Files.delete(change.arrived);
+        }
+    }
+
+    /** Moves this folder's files over those of another folder. On one disk that takes no time. */
+    public void moveTo(Path target) throws IOException {
+        for (String name : files(folder.toFile(), "").filter(isCopied).toList()) {
+            Files.createDirectories(target.resolve(name).getParent());
+            Files.move(folder.resolve(name), target.resolve(name), StandardCopyOption.REPLACE_EXISTING);
         }
     }
 

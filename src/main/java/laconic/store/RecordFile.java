@@ -167,6 +167,15 @@ final class RecordFile implements Closeable {
         return channel.position() == channel.size();
     }
 
+    /** How many records were read or written. */
+    long records() {
+        return records;
+    }
+
+    long position() throws IOException {
+        return channel.position();
+    }
+
     long size() throws IOException {
         return channel.size();
     }

@@ -9,16 +9,13 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongConsumer;
-import java.util.function.Predicate;
 import laconic.compress.coding.DecodeException;
 import laconic.compress.coding.SavedState;
 import laconic.node.Durable;
@@ -29,6 +26,7 @@ import laconic.node.Durable;
  *
  * <p>The file {@code log} holds a state, the entries after it and the reports among them. A state replaces the file whole,
  * unless the file is small. Reports that were in it move to the file {@code reports}, which grows as {@code rounds.csv} does.
+ * If states are rare, further reports go straight to that file.
  *
  * <p>An entry is on the disk when {@link #persist} returns, and so is the first state; states of a relaxed run are written in the
  * background, and while one is, further ones are skipped. Used by one thread at a time.
@@ -52,8 +50,10 @@ public final class RunLog implements Closeable {
      */
     public record LogRecord(long done, byte[] frame) {}
 
-    /** All logged reports, and how many of them were added since this log was created or opened. */
-    public record LoggedReports(List<LogRecord> logged, long sinceOpen) {}
+    /** Takes the reports that have followed the recovered state, and are no longer logged. */
+    public interface LostReports {
+        void take(LogRecord report) throws DecodeException;
+    }
 
     /** The {@link LogRecord#done} of the report that ends a run. */
     public static final long END = Long.MAX_VALUE;
@@ -71,16 +71,17 @@ public final class RunLog implements Closeable {
     private final int term;
     private final AtomicBoolean writing = new AtomicBoolean();
     private final List<LogRecord> recent = new ArrayList<>();
-    private final SortedMap<Long, LogRecord> logged = new TreeMap<>();
     private RunHead head;
     private RecordFile log;
     private RecordFile reports;
     private long reported;
+    private long earlier;
     private long sinceOpen;
+    private long reportBytesInLog;
+    private boolean areReportsOnDisk = true;
     private boolean ended;
     private long repaired;
     private Recovered recovered;
-    private List<LogRecord> lost = List.of();
     private boolean first = true;
     private Executor disk = Runnable::run;
     private final ExecutorService background =
@@ -100,6 +101,7 @@ public final class RunLog implements Closeable {
         OwnedDirectory directory = OwnedDirectory.open(states.resolve(RunLogs.name(head.session())));
         RunHead.writeTerm(directory, 0);
         RunLog log = new RunLog(directory, head, 0);
+        log.beginReports();
         log.compact();
         head.write(directory);
         return log;
@@ -112,13 +114,18 @@ public final class RunLog implements Closeable {
      * @throws CheckpointException if there is none, another process has it, or a file is damaged
      */
     public static RunLog open(Path states, long session, boolean isLonger) throws IOException {
+        return open(states, session, isLonger, lost -> {});
+    }
+
+    /** As {@link #open(Path, long, boolean)}. */
+    public static RunLog open(Path states, long session, boolean isLonger, LostReports lost) throws IOException {
         Path path = new RunLogs(states).existing(session);
         OwnedDirectory directory = OwnedDirectory.open(path);
         boolean taken = false;
         try {
             int term = Math.addExact(RunHead.term(path), 1);
             RunLog log = new RunLog(directory, RunHead.read(path), term);
-            log.recover(isLonger);
+            log.recover(isLonger, lost);
             RunHead.writeTerm(directory, term);
             taken = true;
             return log;
@@ -131,38 +138,44 @@ public final class RunLog implements Closeable {
         }
     }
 
-    private void recover(boolean isLonger) throws IOException, DecodeException {
+    private void recover(boolean isLonger, LostReports lost) throws IOException, DecodeException {
         for (String name : FILES) {
             directory.deleteTemporary(name);
         }
         RunRecords found = RunRecords.of(directory, RunRecords.LOG);
-        ended = found.logged.values().stream().anyMatch(each -> each.done == END);
+        ended = found.hasEnd();
         // Reports without an end are those of a server that has died at this point.
         if ((isLonger || !ended) && found.recovered() == null && Files.exists(directory.file(RunRecords.LAST))) {
             found = RunRecords.of(directory, RunRecords.LAST);
             ended = false;
         }
-        logged.putAll(found.logged);
-        reported = logged.isEmpty() ? 0 : logged.lastKey() + 1;
+        reported = found.nextNumber();
         repaired = found.repaired();
-        if (!ended) {
-            recovered = found.recovered();
+        recovered = ended ? null : found.recovered();
+        long done = recovered == null ? -1 : recovered.round;
+        found.copyReports(beginReports(), each -> {
             // The reports of lost rounds will be sent again.
-            long done = recovered == null ? -1 : recovered.round;
-            Predicate<LogRecord> isLost = each -> each.done > done && (each.done != ALWAYS || recovered == null);
-            lost = logged.values().stream().filter(isLost).toList();
-            logged.values().removeIf(isLost);
+            boolean isLost = !ended && each.done > done && (each.done != ALWAYS || recovered == null);
+            if (isLost) {
+                lost.take(each);
+            }
+            return !isLost;
+        });
+        if (!ended) {
             models().retain(round -> round <= done);
         }
         compact();
     }
 
-    /** Rewrites both files to contain only the recovered state and reports. */
-    private void compact() throws IOException {
+    /** Begins a new file of reports, which {@link #compact} puts in place. */
+    private RecordFile beginReports() throws IOException {
         reports = directory.createTemporary(RunRecords.REPORTS);
-        for (Map.Entry<Long, LogRecord> one : logged.entrySet()) {
-            reports.append(RunRecords.report(one.getKey(), one.getValue()));
-        }
+        return reports;
+    }
+
+    /** Replaces both files, so that they contain only the recovered state and the reports since {@link #beginReports}. */
+    private void compact() throws IOException {
+        earlier = reports.records();
         reports.force();
         directory.replace(RunRecords.REPORTS);
         if (recovered == null) {
@@ -192,6 +205,7 @@ public final class RunLog implements Closeable {
             throw new CheckpointException(folder + " has no state that this release can continue");
         }
         reports.close();
+        beginReports();
         compact();
     }
 
@@ -205,11 +219,11 @@ public final class RunLog implements Closeable {
         try (OwnedDirectory directory = OwnedDirectory.open(states.resolve(RunLogs.name(head.session())))) {
             RunLog log = new RunLog(directory, head, term);
             try {
-                log.logged.putAll(RunRecords.of(directory, RunRecords.LOG).logged);
+                RunRecords found = RunRecords.of(directory, RunRecords.LOG);
+                found.copyReports(log.beginReports(), each -> each.done != END);
             } catch (CheckpointException | DecodeException e) {
-                log.logged.clear(); // The training needs only the state, and the run directory has the history, too.
+                log.beginReports(); // The training needs only the state, and the run directory has the history, too.
             }
-            log.logged.values().removeIf(each -> each.done == END);
             log.recovered = state;
             log.compact();
             log.settle();
@@ -239,11 +253,17 @@ public final class RunLog implements Closeable {
         return ended;
     }
 
-    /** All reports so far. Any thread may call this. */
+    /**
+     * All reports so far. The caller closes them.
+     *
+     * @param earlier how many of them are from before this log was created or opened
+     * @param sinceOpen how many follow those
+     */
+    public record LoggedReports(ReportHistory logged, long earlier, long sinceOpen) {}
+
+    /** Any thread may call this. */
     public synchronized LoggedReports history() throws IOException {
-        List<LogRecord> all = RunRecords.reported(directory.file(RunRecords.REPORTS));
-        all.addAll(recent);
-        return new LoggedReports(all, sinceOpen);
+        return new LoggedReports(new ReportHistory(directory.file(RunRecords.REPORTS), recent), earlier, sinceOpen);
     }
 
     /** 0 for the run's first server, then 1, 2, … */
@@ -255,20 +275,6 @@ public final class RunLog implements Closeable {
     public Recovered takeRecovered() {
         Recovered all = recovered;
         recovered = null;
-        return all;
-    }
-
-    /** The reports that have followed the recovered state, and are no longer logged; returned only once. */
-    public List<LogRecord> takeLostReports() {
-        List<LogRecord> all = lost;
-        lost = List.of();
-        return all;
-    }
-
-    /** The reports of the recovered rounds, in order; returned only once. */
-    public List<LogRecord> takeReports() {
-        List<LogRecord> all = List.copyOf(logged.values());
-        logged.clear();
         return all;
     }
 
@@ -329,6 +335,7 @@ public final class RunLog implements Closeable {
     }
 
     private void append(SavedState record) throws IOException {
+        forceReports();
         log.append(record);
         log.force();
         durable.accept(log.size());
@@ -340,6 +347,8 @@ public final class RunLog implements Closeable {
             return;
         }
         moveReports();
+        forceReports();
+        reportBytesInLog = 0;
         RecordFile next = directory.createTemporary(RunRecords.LOG);
         try {
             next.append(state);
@@ -358,26 +367,36 @@ public final class RunLog implements Closeable {
     }
 
     private void moveReports() throws IOException {
-        if (recent.isEmpty()) {
-            return;
-        }
         long number = reported - recent.size();
         for (LogRecord one : recent) {
             reports.append(RunRecords.report(number++, one));
+            areReportsOnDisk = false;
         }
-        reports.force();
         recent.clear();
+    }
+
+    private void forceReports() throws IOException {
+        if (!areReportsOnDisk) {
+            reports.force();
+            areReportsOnDisk = true;
+        }
     }
 
     /** Logs a report. It becomes durable with the next part. */
     public void report(LogRecord one) {
         disk.execute(() -> tried(() -> {
-            if (log != null) {
-                log.append(RunRecords.reportInLog(reported, one));
+            SavedState record = RunRecords.reportInLog(reported, one);
+            reportBytesInLog += record.length();
+            boolean fitsLog = reportBytesInLog < REWRITE_BYTES;
+            if (log != null && fitsLog) {
+                log.append(record);
             }
             reported++;
             sinceOpen++;
             recent.add(one);
+            if (!fitsLog) {
+                moveReports();
+            }
         }));
         check();
     }
@@ -394,6 +413,7 @@ public final class RunLog implements Closeable {
             throw failure;
         }
         moveReports();
+        forceReports();
         if (log != null) {
             log.close();
             log = null;

@@ -23,7 +23,13 @@ import laconic.compress.coding.DecodeException;
 public record RunLogs(Path directory) {
 
     /** What stays of a run that has ended. */
-    public record Ended(String experiment, List<RunLog.LogRecord> reports, StoredModels models) {}
+    public record Ended(String experiment, Path reports, StoredModels models) {
+
+        /** The caller reads them up to the {@link RunLog#END}, and closes them. */
+        public ReportHistory history() throws IOException {
+            return new ReportHistory(reports, List.of());
+        }
+    }
 
     private static final Pattern NAME = Pattern.compile("[0-9a-f]{16}");
     private static final Object BEGINNING = new Object();
@@ -99,13 +105,18 @@ public record RunLogs(Path directory) {
      */
     public Ended ended(long session) throws IOException {
         Path path = existing(session);
-        List<RunLog.LogRecord> reports = RunRecords.reported(path.resolve(RunRecords.REPORTS));
-        int end = reports.stream().map(RunLog.LogRecord::done).toList().indexOf(RunLog.END);
-        if (end < 0) {
-            throw new CheckpointException(path + " has not the end of its run");
+        Path reports = path.resolve(RunRecords.REPORTS);
+        try (ReportHistory history = new ReportHistory(reports, List.of())) {
+            RunLog.LogRecord one = history.next();
+            while (one != null && one.done() != RunLog.END) {
+                one = history.next();
+            }
+            if (one == null) {
+                throw new CheckpointException(path + " has not the end of its run");
+            }
         }
         try {
-            return new Ended(RunHead.read(path).experiment(), reports.subList(0, end + 1), new StoredModels(path));
+            return new Ended(RunHead.read(path).experiment(), reports, new StoredModels(path));
         } catch (DecodeException e) {
             throw new CheckpointException(path + ": " + e.getMessage());
         }

@@ -5,8 +5,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import laconic.compress.coding.DecodeException;
 import laconic.compress.coding.SavedState;
 import laconic.compress.coding.StateReader;
@@ -25,13 +23,22 @@ final class RunRecords {
     private static final int ENTRY = 1;
     private static final int REPORT = 2;
 
-    /** The reports by number. */
-    final SortedMap<Long, RunLog.LogRecord> logged = new TreeMap<>();
+    record Numbered(long number, RunLog.LogRecord report) {}
 
+    /** The file {@link #REPORTS}, which may be too long for the memory. */
+    private final Path reports;
+
+    /** The reports that only the log has. One that was being moved may be in both files. */
+    private final List<Numbered> inLog = new ArrayList<>();
+
+    private long nextNumber;
+    private boolean hasEnd;
     private RunLog.Recovered recovered;
     private long repaired;
 
-    private RunRecords() {}
+    private RunRecords(Path reports) {
+        this.reports = reports;
+    }
 
     /**
      * Reads both files, and truncates a last record that a crash left unfinished.
@@ -39,14 +46,14 @@ final class RunRecords {
      * @throws CheckpointException if a file is damaged before its end, or the log has no whole state
      */
     static RunRecords of(OwnedDirectory directory, String log) throws IOException, DecodeException {
-        RunRecords found = new RunRecords();
-        found.read(directory.file(REPORTS), "a report", found::takeReport);
+        RunRecords found = new RunRecords(directory.file(REPORTS));
+        found.read(directory.file(REPORTS), "a report", in -> found.count(numbered(in)));
         found.read(directory.file(log), "a record", found::take);
         return found;
     }
 
     private interface Taker {
-        void take(StateReader record) throws DecodeException;
+        void take(StateReader record) throws IOException, DecodeException;
     }
 
     private void read(Path path, String what, Taker taker) throws IOException, DecodeException {
@@ -87,7 +94,11 @@ final class RunRecords {
     private void take(StateReader in) throws DecodeException {
         int kind = in.size();
         if (kind == REPORT) {
-            takeReport(in);
+            Numbered one = numbered(in);
+            if (one.number >= nextNumber) {
+                count(one);
+                inLog.add(one);
+            }
             return;
         }
         long round = in.count();
@@ -105,10 +116,44 @@ final class RunRecords {
         }
     }
 
-    /** Reads one report. A report that was being moved may be in both files. */
-    private void takeReport(StateReader in) throws DecodeException {
-        logged.put(in.count(), new RunLog.LogRecord(in.number(), in.blob()));
+    static Numbered numbered(StateReader in) throws DecodeException {
+        Numbered one = new Numbered(in.count(), new RunLog.LogRecord(in.number(), in.blob()));
         in.end();
+        return one;
+    }
+
+    private void count(Numbered one) {
+        nextNumber = one.number + 1;
+        hasEnd |= one.report.done() == RunLog.END;
+    }
+
+    /** The number that follows those of all reports. */
+    long nextNumber() {
+        return nextNumber;
+    }
+
+    /** Whether a report has ended the run. */
+    boolean hasEnd() {
+        return hasEnd;
+    }
+
+    /** Decides whether a report stays. */
+    interface Filter {
+        boolean keeps(RunLog.LogRecord report) throws DecodeException;
+    }
+
+    /** Appends the reports of both files to a new file {@link #REPORTS}. */
+    void copyReports(RecordFile target, Filter filter) throws IOException, DecodeException {
+        read(reports, "a report", in -> copy(numbered(in), target, filter));
+        for (Numbered one : inLog) {
+            copy(one, target, filter);
+        }
+    }
+
+    private static void copy(Numbered one, RecordFile target, Filter filter) throws IOException, DecodeException {
+        if (filter.keeps(one.report)) {
+            target.append(report(one.number, one.report));
+        }
     }
 
     /** The newest state with the entries after it; null where there is none. */
@@ -119,21 +164,6 @@ final class RunRecords {
     /** Bytes of unfinished records that were cut off. */
     long repaired() {
         return repaired;
-    }
-
-    /** Reads a file {@code reports} that somebody else may be writing to. */
-    static List<RunLog.LogRecord> reported(Path reports) throws IOException {
-        List<RunLog.LogRecord> all = new ArrayList<>();
-        try (RecordFile file = RecordFile.read(reports)) {
-            while (!file.atEnd()) {
-                StateReader in = new StateReader(file.next("a report"));
-                in.count();
-                all.add(new RunLog.LogRecord(in.number(), in.blob()));
-            }
-            return all;
-        } catch (DecodeException e) {
-            throw new CheckpointException(reports + ": " + e.getMessage());
-        }
     }
 
     /** A record of {@code reports}. */

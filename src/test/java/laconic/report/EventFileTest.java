@@ -18,6 +18,8 @@ import java.util.Map;
 import laconic.node.Column;
 import laconic.node.Row;
 import laconic.node.event.Logged;
+import laconic.report.directory.LoggedCsv;
+import laconic.report.directory.RoundsCsv;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -91,10 +93,14 @@ class EventFileTest {
     /** TensorBoard drops what it has from the step of a session's start on: event.proto has its field 7, with status START = 1. */
     @Test
     void aRunThatContinuesBeginsASessionAtStepZeroAndHasItsEarlierPointsAgain() throws IOException {
+        try (RoundsCsv rounds = RoundsCsv.create(directory.resolve("rounds.csv"))) {
+            rounds.append(row(0, 0.5, 0.75, 0.125));
+            rounds.append(row(50, 2.5, 0.5, 0.125));
+        }
+        LoggedCsv logged = new LoggedCsv(directory);
+        logged.add(List.of(new Logged.Line(2, 1, 800, Map.of("loss", 0.625))));
         try (EventFile events = new EventFile(directory, at(1_700_000_100L))) {
-            events.appendEarlier(
-                    List.of(row(0, 0.5, 0.75, 0.125), row(50, 2.5, 0.5, 0.125)),
-                    List.of(new Logged.Line(2, 1, 800, Map.of("loss", 0.625))));
+            events.appendEarlier(row(50, 2.5, 0.5, 0.125), logged);
             events.append(row(51, 3.5, 0.25, 0.125));
         }
         List<List<Field>> records =

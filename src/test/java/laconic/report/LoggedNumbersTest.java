@@ -125,10 +125,20 @@ class LoggedNumbersTest {
         Files.writeString(directory.resolve("logged.csv"), "5,0,3,0.", StandardOpenOption.APPEND);
         record(false, line(0, 4, Map.of("late", 1e-300)));
 
-        assertThat(new LoggedCsv(directory).read())
+        assertThat(LoggedCsv.parse(file("logged.csv")))
                 .containsExactly(line(0, 1, numbers), line(0, 2, numbers), line(0, 4, Map.of("late", 1e-300)));
         assertThat(lastValues()).hasSize(numbers.size() + 1);
         assertThat(file("report.html")).contains("&lt;/script&gt;", "Güte 損失", "layer 499");
+    }
+
+    @Test
+    void linesThatARestartedServerSendsAgainAreWrittenOnce() throws Exception {
+        Map<String, Double> score = Map.of("score", 1.0);
+        record(false, line(0, 1, score), line(0, 2, score), line(0, 3, score));
+        record(false, line(0, 2, score), line(0, 3, score), line(0, 4, score));
+
+        assertThat(file("logged.csv").lines())
+                .containsExactly("time_s,worker,step,score", "5,0,1,1", "5,0,2,1", "5,0,3,1", "5,0,4,1");
     }
 
     @Test
@@ -151,5 +161,6 @@ class LoggedNumbersTest {
             assertThat(Files.readString(events, StandardCharsets.ISO_8859_1))
                     .contains("before/worker 0", "after/worker 1");
         }
+        assertThat(earlier).doesNotExist();
     }
 }

@@ -25,6 +25,9 @@ class FolderMirrorTest {
     @TempDir
     private Path copy;
 
+    @TempDir
+    private Path scratch;
+
     private static byte[] pass(FolderMirror mirror) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         mirror.sendPass(new DataOutputStream(bytes));
@@ -32,7 +35,7 @@ class FolderMirrorTest {
     }
 
     private void apply(byte[] pass) throws IOException {
-        new FolderMirror.Pass(new DataInputStream(new ByteArrayInputStream(pass)), copy).apply();
+        new FolderMirror.Pass(new DataInputStream(new ByteArrayInputStream(pass)), copy, scratch).apply();
     }
 
     @Test
@@ -55,6 +58,23 @@ class FolderMirrorTest {
             assertThat(copy.resolve("inner/rows")).hasContent(next);
         }
         assertThat(copy.resolve("model")).doesNotExist();
+    }
+
+    @Test
+    void aLongFileArrivesWholeAndTheNextLeaderSendsOnlyItsEnd() throws IOException {
+        Path rows = Files.writeString(folder.resolve("rows"), "0123456789\n".repeat(200_000));
+        apply(pass(new FolderMirror(folder, name -> true)));
+        Files.writeString(rows, "last\n", StandardOpenOption.APPEND);
+
+        ByteArrayOutputStream description = new ByteArrayOutputStream();
+        new FolderMirror(copy, name -> true).describe(new DataOutputStream(description));
+        FolderMirror next = new FolderMirror(folder, name -> true);
+        next.learn(new DataInputStream(new ByteArrayInputStream(description.toByteArray())));
+        byte[] end = pass(next);
+        apply(end);
+
+        assertThat(end).hasSizeLessThan(50);
+        assertThat(copy.resolve("rows")).hasSameBinaryContentAs(rows);
     }
 
     @Test

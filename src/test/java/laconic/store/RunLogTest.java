@@ -19,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.stream.LongStream;
 import laconic.actor.member.ClusterMember;
 import laconic.actor.member.MemberConfig;
 import laconic.compress.coding.SavedState;
@@ -81,8 +82,30 @@ class RunLogTest {
         log.report(new RunLog.LogRecord(done, bytes((int) done, 2)));
     }
 
-    private static List<Long> reported(RunLog log) {
-        return log.takeReports().stream().map(RunLog.LogRecord::done).toList();
+    private static List<Long> reported(RunLog log) throws IOException {
+        List<Long> all = new ArrayList<>();
+        try (ReportHistory history = log.history().logged()) {
+            for (RunLog.LogRecord one = history.next(); one != null; one = history.next()) {
+                all.add(one.done());
+            }
+        }
+        return all;
+    }
+
+    @Test
+    void manyReportsBetweenTwoStatesBypassTheLog() throws IOException {
+        List<Long> rounds = LongStream.range(0, 300).boxed().toList();
+        try (RunLog log = create()) {
+            state(log, 1, 5);
+            rounds.forEach(round -> log.report(new RunLog.LogRecord(round, bytes(1, 10_000))));
+            assertThat(reported(log)).isEqualTo(rounds);
+            entry(log, 200);
+        }
+
+        assertThat(Files.size(file(RunRecords.LOG))).isLessThan(1_100_000);
+        try (RunLog log = open()) {
+            assertThat(reported(log)).isEqualTo(rounds.subList(0, 201));
+        }
     }
 
     /** A state after round 1, entries of rounds 2 … 4, and a report of each round. */

@@ -2,6 +2,7 @@ package laconic.actor.host;
 
 import laconic.process.PageKey;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.BitSet;
 import java.util.List;
@@ -11,6 +12,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import laconic.actor.rules.Seating;
 import laconic.network.routing.MemberNames;
@@ -154,7 +156,7 @@ public record Program(
         }
 
         /** Writes an ended run's directory from all of its reports. Throws like {@link #assemble}. */
-        default void write(String experiment, List<Report> reports, Path directory) throws Exception {
+        default void write(String experiment, Replay reports, Path directory) throws Exception {
             throw new UnsupportedOperationException("this machine writes no run directories");
         }
     }
@@ -196,5 +198,11 @@ public record Program(
             }
         }
         return null;
+    }
+
+    /** Gives a recorder the stored reports of a run, one by one. */
+    @FunctionalInterface
+    public interface Replay {
+        void forEach(Consumer<Report> recorder) throws IOException;
     }
 }

@@ -7,10 +7,10 @@ import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -23,17 +23,17 @@ import laconic.actor.protocol.Control;
 import laconic.actor.protocol.Run;
 import laconic.actor.web.RunsPages;
 import laconic.compress.coding.Chunks;
-import laconic.compress.coding.DecodeException;
 import laconic.network.ClusterException;
-import laconic.network.frame.CompositeBuffer;
 import laconic.network.frame.FrameCodec;
 import laconic.network.frame.FrameVersions;
 import laconic.node.Report;
 import laconic.process.Timeouts;
 import laconic.store.CheckpointException;
 import laconic.store.OpenFile;
+import laconic.store.ReportHistory;
 import laconic.store.RunLog;
 import laconic.store.RunLogs;
+import laconic.store.StoredModels;
 import laconic.store.TemporaryFolder;
 
 /**
@@ -84,26 +84,28 @@ record LocalRuns(Supplier<Membership> membership, Program.Assembler assembler, P
             throw ClusterException.badInput("this server keeps no runs; it has no state directory");
         }
         RunLogs.Ended run;
-        List<Report> reports = new ArrayList<>();
         try {
             run = new RunLogs(states).ended(session);
-            FrameCodec codec = new FrameCodec(session, 0);
-            for (RunLog.LogRecord one : run.reports()) {
-                Optional.ofNullable(ServerModels.completed(
-                                codec.decode(CompositeBuffer.of(one.frame())).report(), run.models()))
-                        .ifPresent(reports::add);
-            }
-        } catch (CheckpointException | DecodeException e) {
+        } catch (CheckpointException e) {
             throw ClusterException.badInput(e.getMessage(), e);
         }
         Path folder = Files.createTempDirectory(TemporaryFolder.onDisk(), "run-");
-        try {
+        try (ReportHistory history = run.history()) {
             Path directory = Files.createDirectory(folder.resolve("run"));
-            assembler.write(run.experiment(), reports, directory);
+            FrameCodec codec = new FrameCodec(session, 0);
+            assembler.write(run.experiment(), recorder -> replay(history, codec, run.models(), recorder), directory);
             zip(directory, folder.resolve("zip"));
             return OpenFile.of(folder.resolve("zip")).chunks(1 << 20);
         } finally {
             TemporaryFolder.remove(folder);
+        }
+    }
+
+    private static void replay(ReportHistory history, FrameCodec codec, StoredModels models, Consumer<Report> recorder)
+            throws IOException {
+        for (RunLog.LogRecord one = history.next(); one != null; one = one.done() == RunLog.END ? null : history.next()) {
+            Optional.ofNullable(ServerModels.completed(PersistentRun.decoded(codec, one), models))
+                    .ifPresent(recorder);
         }
     }
 

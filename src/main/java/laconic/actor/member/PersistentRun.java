@@ -3,12 +3,14 @@ package laconic.actor.member;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAccumulator;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.ObjLongConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import laconic.actor.host.NodeActor;
@@ -19,11 +21,13 @@ import laconic.network.frame.FrameCodec;
 import laconic.network.frame.NodeKeys;
 import laconic.node.Durable;
 import laconic.node.Node;
+import laconic.node.PastRows;
 import laconic.node.Report;
 import laconic.node.Row;
 import laconic.node.event.LoopProgress;
 import laconic.node.event.RunEvent;
 import laconic.store.CheckpointException;
+import laconic.store.ReportHistory;
 import laconic.store.RunHead;
 import laconic.store.RunLog;
 import laconic.store.RunLogs;
@@ -55,9 +59,14 @@ final class PersistentRun implements NodeActor.StateStore {
 
     final RunHead head;
     private final RunLog log;
-    private final List<Report> reports = new ArrayList<>();
+    private final ReportQuota quota = new ReportQuota();
+    private final long openedNanos = System.nanoTime();
     private final FrameCodec codec;
     private RunLog.Recovered recovered;
+
+    /** Of earlier servers; null after {@link #make}. */
+    private PastRows rows = new PastRows();
+
     private Program.Assembler owner;
     private Program program;
     private Node hub;
@@ -105,7 +114,14 @@ final class PersistentRun implements NodeActor.StateStore {
      * @throws IOException if the run is missing or unreadable; the message is one sentence
      */
     static PersistentRun open(long session, Path states, boolean isLonger) throws IOException {
-        RunLog log = RunLog.open(states, session, isLonger);
+        FrameCodec codec = new FrameCodec(session, 0);
+        LongAccumulator lostNanos = new LongAccumulator(Math::max, 0);
+        RunLog log = RunLog.open(
+                states,
+                session,
+                isLonger,
+                lost -> lostNanos.accumulate(
+                        nanosOf(codec.decode(CompositeBuffer.of(lost.frame())).report())));
         if (log.repaired() > 0) {
             LOG.warn(
                     "the last {} bytes of the file log or reports in {} are damaged or incomplete, and are not used",
@@ -115,16 +131,22 @@ final class PersistentRun implements NodeActor.StateStore {
         PersistentRun run = new PersistentRun(log.head(), log);
         run.isLonger = isLonger;
         run.recovered = log.takeRecovered();
-        try {
-            for (RunLog.LogRecord one : log.takeReports()) {
-                run.earlier(run.codec.decode(CompositeBuffer.of(one.frame())).report());
-            }
-            for (RunLog.LogRecord one : log.takeLostReports()) {
-                run.noteTime(run.codec.decode(CompositeBuffer.of(one.frame())).report());
+        run.progressNanos = lostNanos.get();
+        try (ReportHistory history = log.history().logged()) {
+            for (RunLog.LogRecord one = history.next(); one != null; one = history.next()) {
+                run.earlier(decoded(codec, one), one.frame().length);
             }
             return run;
-        } catch (DecodeException e) {
+        } catch (IOException e) {
             log.close();
+            throw e;
+        }
+    }
+
+    static Report decoded(FrameCodec codec, RunLog.LogRecord one) throws CheckpointException {
+        try {
+            return codec.decode(CompositeBuffer.of(one.frame())).report();
+        } catch (DecodeException e) {
             throw unusable(e);
         }
     }
@@ -157,17 +179,17 @@ final class PersistentRun implements NodeActor.StateStore {
         return new CheckpointException("the state of the run cannot be used: " + e.getMessage());
     }
 
-    private void noteTime(Report report) {
+    /** 0 unless the report is of the loops' progress. */
+    private static long nanosOf(Report report) {
         LoopProgress progress = Report.Script.progressIn(report);
-        if (progress != null) {
-            progressNanos = Math.max(progressNanos, (long) (1e9 * progress.max(LoopProgress.Field.TIME_S)));
-        }
+        return progress == null ? 0 : (long) (1e9 * progress.max(LoopProgress.Field.TIME_S));
     }
 
-    private void earlier(Report report) {
-        reports.add(report);
-        noteTime(report);
+    private void earlier(Report report, int bytes) {
+        quota.onStored(report, bytes);
+        progressNanos = Math.max(progressNanos, nanosOf(report));
         if (report instanceof Report.Evaluated evaluated) {
+            rows.add(evaluated.row());
             rowReported = Math.max(rowReported, evaluated.row().round());
         } else if (report instanceof Report.RoundClosed closed) {
             roundReported = Math.max(roundReported, closed.round());
@@ -198,13 +220,11 @@ final class PersistentRun implements NodeActor.StateStore {
         hub = program.factory().start(program.n(), term(), term() > 0);
         hub.limitServers(assembler.seating()::mayServe);
         assembler.onHub(hub);
-        List<Row> rows = reports.stream()
-                .filter(report -> report instanceof Report.Evaluated)
-                .map(report -> ((Report.Evaluated) report).row())
-                .toList();
+        List<Row> past = rows.all();
+        rows = null;
         if (log != null) {
             models = new ServerModels(log.models(), program.factory().retention());
-            rows.forEach(models::evaluated);
+            past.forEach(models::evaluated);
             models.persisted();
         }
         if (recovered != null) {
@@ -213,7 +233,7 @@ final class PersistentRun implements NodeActor.StateStore {
             } catch (DecodeException e) {
                 throw unusable(e);
             }
-            hub.recall(rows);
+            hub.recall(past);
             if (isLonger) {
                 hub.expectCheckpoint();
             }
@@ -293,47 +313,68 @@ final class PersistentRun implements NodeActor.StateStore {
     }
 
     /**
-     * Replays the logged reports that follow a round.
+     * The logged reports that follow a round.
      *
      * @param hasOutput whether the client already has the scripts' output from earlier servers
-     * @param forwarded receives the reports in order
-     * @return the number that {@link #report} gives to the next report
      */
-    long reportedAfter(long round, boolean hasOutput, Consumer<Report> forwarded) throws IOException {
-        if (log == null) {
-            return 0;
-        }
-        RunLog.LoggedReports history = log.history();
-        try {
-            long earlier = history.logged().size() - history.sinceOpen();
-            if (hasOutput && earlier > 0) {
-                forwarded.accept(new Report.Script(0, 0, new RunEvent.Replay(true)));
-            }
-            for (RunLog.LogRecord one : history.logged()) {
-                boolean isEarlier = earlier-- > 0;
-                Report report = one.done() <= round
-                        ? null
-                        : ServerModels.completed(
-                                codec.decode(CompositeBuffer.of(one.frame())).report(), log.models());
-                boolean output = report instanceof Report.Script script && script.event() instanceof RunEvent.Output;
-                if (report != null && !(output && isEarlier && hasOutput)) {
-                    forwarded.accept(report);
-                }
-                if (hasOutput && earlier == 0) {
-                    forwarded.accept(new Report.Script(0, 0, new RunEvent.Replay(false)));
-                }
-            }
-        } catch (DecodeException e) {
-            throw unusable(e);
-        }
-        return history.sinceOpen();
+    ReportSubscribers.PastReports reportedAfter(long round, boolean hasOutput) throws IOException {
+        return log == null ? ReportSubscribers.PastReports.NONE : new Past(log.history(), round, hasOutput);
     }
 
-    /** Returns the reports of earlier servers, and forgets them. */
-    List<Report> takeReports() {
-        List<Report> all = List.copyOf(reports);
-        reports.clear();
-        return all;
+    private final class Past implements ReportSubscribers.PastReports {
+        private final RunLog.LoggedReports history;
+        private final long round;
+        private final boolean hasOutput;
+        private long read;
+        private boolean isReplay;
+
+        Past(RunLog.LoggedReports history, long round, boolean hasOutput) {
+            this.history = history;
+            this.round = round;
+            this.hasOutput = hasOutput;
+        }
+
+        @Override
+        public Report next() throws IOException {
+            while (true) {
+                boolean isEarlier = read < history.earlier();
+                if (hasOutput && isEarlier != isReplay) {
+                    isReplay = isEarlier;
+                    return new Report.Script(0, 0, new RunEvent.Replay(isReplay));
+                }
+                RunLog.LogRecord one = history.logged().next();
+                if (one == null) {
+                    return null;
+                }
+                read++;
+                Report report = one.done() <= round ? null : ServerModels.completed(decoded(codec, one), log.models());
+                boolean output = report instanceof Report.Script script && script.event() instanceof RunEvent.Output;
+                if (report != null && !(output && isEarlier && hasOutput)) {
+                    return report;
+                }
+            }
+        }
+
+        @Override
+        public long firstToCome() {
+            return history.sinceOpen();
+        }
+
+        @Override
+        public void close() throws IOException {
+            history.logged().close();
+        }
+    }
+
+    /** Replays the reports of earlier servers. Call it before this server's first report. */
+    void forEachEarlier(Consumer<Report> receiver) throws IOException {
+        if (log != null) {
+            try (ReportHistory history = log.history().logged()) {
+                for (RunLog.LogRecord one = history.next(); one != null; one = history.next()) {
+                    receiver.accept(decoded(codec, one));
+                }
+            }
+        }
     }
 
     /** Whether an earlier server already made this report. */
@@ -345,10 +386,32 @@ final class PersistentRun implements NodeActor.StateStore {
     /** Logs a report for clients. Returns its number, which starts at 0 with each server. */
     long report(Report report) {
         if (log != null) {
-            log.report(new RunLog.LogRecord(
-                    roundsRequired(report), codec.encode(0, logged(report)).toBytes()));
+            RunLog.LogRecord record = new RunLog.LogRecord(
+                    roundsRequired(report), codec.encode(0, logged(report)).toBytes());
+            quota.onStored(report, record.frame().length);
+            log.report(record);
         }
         return forwarded++;
+    }
+
+    /**
+     * Logs a report of the hub, if the {@link ReportQuota} has room for it.
+     *
+     * @param clients gets the report with its number
+     */
+    void offer(Report report, boolean isPlainRound, ReportQuota.Audience audience, ObjLongConsumer<Report> clients) {
+        boolean isFollowed = audience != ReportQuota.Audience.NOBODY;
+        if (isFollowed || report instanceof Report.Finished) {
+            quota.takeLastLines().forEach(lines -> clients.accept(lines, report(lines)));
+        }
+        long seconds = TimeUnit.NANOSECONDS.toSeconds(nanos() + System.nanoTime() - openedNanos);
+        if (quota.stores(report, isPlainRound, audience, program.n(), seconds)) {
+            clients.accept(report, report(report));
+        } else if (isFollowed) {
+            clients.accept(report, Long.MAX_VALUE);
+        } else {
+            quota.holdBack(report);
+        }
     }
 
     /** The form in which a report is logged. A model goes into its own file, and the log gets a placeholder. */

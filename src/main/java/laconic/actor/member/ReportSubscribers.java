@@ -1,12 +1,16 @@
 package laconic.actor.member;
 
 import akka.actor.typed.ActorRef;
+import java.io.Closeable;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import laconic.actor.host.LocalClient;
 import laconic.actor.protocol.Commands;
@@ -23,11 +27,23 @@ import laconic.node.Report;
 /** Sends a run's reports to its subscribed clients: each report once, in order, and with flow control per client. */
 final class ReportSubscribers {
 
-    /** The reports from before a client subscribed. */
-    interface PastReports {
+    /** The reports from before a client subscribed. They are read only as fast as the client takes them. */
+    interface PastReports extends Closeable {
 
-        /** Replays the reports. Returns the number of the first report that is still to come. */
-        long deliver(Consumer<Report> receiver) throws IOException;
+        PastReports NONE = () -> null;
+
+        /** Null at the end. */
+        Report next() throws IOException;
+
+        /** The number of the first report that is still to come. */
+        default long firstToCome() {
+            return 0;
+        }
+
+        @Override
+        default void close() throws IOException {
+            // Nothing is open.
+        }
     }
 
     private final class Subscriber {
@@ -37,9 +53,15 @@ final class ReportSubscribers {
         private final FrameCodec codec;
         private final FrameSender sender;
         /** The number of the first report that was not in this subscriber's history. */
-        private long next;
+        private final long next;
+        /** Null once all of it is sent. */
+        private PastReports past;
+        /** The reports that wait for the end of {@link #past}. */
+        private final Queue<Report> later = new ArrayDeque<>();
 
-        Subscriber(int number, Control.Started started, ActorRef<Commands.Submit> client) {
+        Subscriber(int number, Control.Started started, ActorRef<Commands.Submit> client, PastReports past) {
+            this.past = past;
+            next = past.firstToCome();
             this.client = client;
             this.number = number;
             this.started = started;
@@ -49,6 +71,31 @@ final class ReportSubscribers {
         }
 
         boolean deliver(Report report) {
+            return past == null ? send(report) : later.size() < REPORTS_WAITING_MAX && later.add(report);
+        }
+
+        void catchUp() throws IOException {
+            while (past != null && !sender.hasQueue()) {
+                Report report = past.next();
+                if (report != null) {
+                    send(report);
+                } else {
+                    closePast();
+                    later.forEach(this::send);
+                    later.clear();
+                }
+            }
+        }
+
+        void closePast() {
+            try (PastReports _ = past) {
+                past = null;
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+
+        private boolean send(Report report) {
             return frames(local.toSend(client, report)).stream()
                     .allMatch(frame -> sender.send(frame, System.nanoTime()));
         }
@@ -88,14 +135,17 @@ final class ReportSubscribers {
 
     /** Subscribes a client that has been sent {@code started}, and replays the history to it. */
     void add(ActorRef<Commands.Submit> client, Control.Started started, PastReports earlier) throws IOException {
-        Subscriber subscriber = new Subscriber(numbers++, started, client);
+        Subscriber subscriber = new Subscriber(numbers++, started, client, earlier);
         all.put(client, subscriber);
-        subscriber.next = earlier.deliver(subscriber::deliver);
+        subscriber.catchUp();
     }
 
-    /** A view: a client that is removed from it gets no more reports. */
     Set<ActorRef<Commands.Submit>> clients() {
-        return all.keySet();
+        return Set.copyOf(all.keySet());
+    }
+
+    void remove(ActorRef<Commands.Submit> client) {
+        Optional.ofNullable(all.remove(client)).ifPresent(Subscriber::closePast);
     }
 
     /** Forwards a report. A client with too many queued reports is notified and unsubscribed. */
@@ -103,6 +153,7 @@ final class ReportSubscribers {
         all.entrySet().removeIf(each -> {
             boolean slow = number >= each.getValue().next && !each.getValue().deliver(report);
             if (slow) {
+                each.getValue().closePast();
                 String reason = "the client did not take " + REPORTS_WAITING_MAX + " reports";
                 each.getKey().tell(new Control.Rejected(ClusterException.NOT_FINISHED, reason, false));
             }
@@ -110,15 +161,17 @@ final class ReportSubscribers {
         });
     }
 
-    void credit(TransportMessage.Credit credit) {
-        all.values().stream()
-                .filter(each -> each.number == credit.from())
-                .findFirst()
-                .ifPresent(each -> each.sender.credit(credit.received(), System.nanoTime()));
+    void credit(TransportMessage.Credit credit) throws IOException {
+        for (Subscriber each : all.values()) {
+            if (each.number == credit.from()) {
+                each.sender.credit(credit.received(), System.nanoTime());
+                each.catchUp();
+            }
+        }
     }
 
     /** Whether all subscribers have received all reports. */
     boolean idle() {
-        return all.values().stream().allMatch(each -> each.sender.idle());
+        return all.values().stream().allMatch(each -> each.past == null && each.sender.idle());
     }
 }

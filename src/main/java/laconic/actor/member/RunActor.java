@@ -119,6 +119,10 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
     private Consumer<Report> watching;
     private ActorRef<Commands.Deployment> deployment;
     private Notice newest;
+
+    /** The hub's actor reads it. */
+    private volatile ReportQuota.Audience audience = ReportQuota.Audience.NOBODY;
+
     private boolean reported;
     private boolean hasEnded;
     private PersistentRun.Retention retention = PersistentRun.Retention.STATE;
@@ -145,7 +149,7 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
             if (run.ended()) {
                 hasEnded = true;
                 retention = PersistentRun.Retention.REPORTS;
-                run.takeReports().forEach(live::accept);
+                run.forEachEarlier(live);
             }
         } catch (Exception e) {
             refusal = "the server declined: " + messageOf(e);
@@ -222,7 +226,8 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
         try {
             // In a cluster for one run, the client is in the server's process. So it has all output of the previous
             // server.
-            subscribers.add(request.client, started, report -> run.reportedAfter(from, isOneRun(), report));
+            subscribers.add(request.client, started, run.reportedAfter(from, isOneRun()));
+            audience = isOneRun() ? ReportQuota.Audience.LOCAL : ReportQuota.Audience.REMOTE;
         } catch (IOException e) {
             return end(new Ended(ClusterException.NOT_FINISHED, messageOf(e)));
         }
@@ -230,7 +235,8 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
     }
 
     private Behavior<Commands.Run> gone(Gone client) {
-        subscribers.clients().remove(client.client);
+        subscribers.remove(client.client);
+        audience = subscribers.clients().isEmpty() ? ReportQuota.Audience.NOBODY : audience;
         if (!hasEnded && run.isPersistent()) {
             LOG.info("a client of run {} disconnected; the run continues", name);
             return this;
@@ -245,7 +251,14 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
     }
 
     private Behavior<Commands.Run> credit(TransportMessage.Credit credit) {
-        subscribers.credit(credit);
+        try {
+            subscribers.credit(credit);
+        } catch (IOException e) { // The run itself is sound, so its clients can come again.
+            for (ActorRef<Commands.Submit> client : subscribers.clients()) {
+                client.tell(new Control.Rejected(ClusterException.NOT_FINISHED, messageOf(e), false));
+                subscribers.remove(client);
+            }
+        }
         return stopIfDone();
     }
 
@@ -285,7 +298,11 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
         } else {
             run.onDurable(host.metrics()::checkpointed);
         }
-        run.takeReports().forEach(watching);
+        try {
+            run.forEachEarlier(watching);
+        } catch (IOException e) {
+            return reject(ClusterException.BAD_INPUT, "the server declined: " + messageOf(e));
+        }
         if (run.resumes() && program.durability() == Durable.Mode.RELAXED && !program.peerToPeer()) {
             RunEvent back = new WentBack(WentBack.SERVER, run.settledRound(), WentBack.After.LOSS);
             reports().accept(new Report.Script(hub, run.settledRound(), back));
@@ -361,7 +378,7 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
                     || changed[0] && !(report instanceof Report.RoundClosed);
             if (!full || now - lastForwarded[0] >= ROUND_REPORT_NANOS) {
                 lastForwarded[0] = now;
-                self.tell(new Reported(stored.report(report), report));
+                stored.offer(report, full, audience, (each, number) -> self.tell(new Reported(number, each)));
             }
         };
     }
@@ -462,6 +479,7 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
     }
 
     private Behavior<Commands.Run> close() {
+        subscribers.clients().forEach(subscribers::remove);
         if (run != null) {
             host.metrics().checkpointsEnd();
             run.close(retention);

@@ -92,6 +92,11 @@ public final class FrameSender {
         }
     }
 
+    /** Whether a frame waits for credit. */
+    public boolean hasQueue() {
+        return !queue.isEmpty();
+    }
+
     /** Whether no frame waits, and all pieces are acknowledged. */
     public boolean idle() {
         return queue.isEmpty() && acknowledged == next;

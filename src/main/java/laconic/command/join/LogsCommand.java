@@ -56,7 +56,7 @@ public final class LogsCommand extends Subcommand {
             return ExitCodes.DONE;
         }
         int number = worker == null ? 0 : numberOf(caller);
-        LogReceiver receiver = new LogReceiver(numbers, this::print);
+        LogReceiver receiver = new LogReceiver(numbers, this::print, note -> err().println("laconic: " + note));
         RunCall call = worker == null ? RunCall.LOG : RunCall.OUTPUT;
         RunCall.Exchange exchange = (in, out) -> {
             out.writeBoolean(follows);

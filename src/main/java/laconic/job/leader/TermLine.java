@@ -155,7 +155,7 @@ final class TermLine implements JoinServer.Votes, RunCall.Service {
             }
             Path folder = directory.join().folder().path();
             switch (call) {
-                case MIRROR -> RowCopies.serve(folder, out, () -> !end.isDone());
+                case MIRROR -> RowCopies.serve(folder, in, out, () -> !end.isDone());
                 case STOP -> stop(in.readBoolean(), out);
                 case REMOVE -> remove(in.readUTF(), out);
                 case LOG, OUTPUT -> LogSender.serve(call, in, out, folder, closed, () -> hasSuccessor);

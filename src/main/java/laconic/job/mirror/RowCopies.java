@@ -1,5 +1,6 @@
 package laconic.job.mirror;
 
+import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -29,8 +30,8 @@ public final class RowCopies {
     private final Path copy;
     private long newestTerm;
 
-    /** Stands for the one stream that may write. A stream sends only changes, so it must end when anything else has written. */
-    private Object current;
+    /** The scratch folder of the one stream that may write. A stream sends only changes, so it must end when anything else has written. */
+    private Path current;
 
     /** The rows of this term and of all before it were discarded, and must not come back. */
     private long discardedTerm;
@@ -40,9 +41,10 @@ public final class RowCopies {
     }
 
     /** For a leader: sends its directory to one standby. */
-    public static void serve(Path directory, DataOutputStream out, BooleanSupplier leads)
+    public static void serve(Path directory, DataInputStream in, DataOutputStream out, BooleanSupplier leads)
             throws IOException, InterruptedException {
         FolderMirror mirror = new FolderMirror(directory, COPIED);
+        mirror.learn(in);
         while (leads.getAsBoolean()) {
             mirror.sendPass(out);
             Thread.sleep(PASS_MILLIS);
@@ -56,28 +58,30 @@ public final class RowCopies {
 
     /** Copies from the leader of this term until the connection ends, or until a later term is followed. */
     void follow(SharedInvitation invitation, long term, String address) throws IOException {
-        Object stream = begin(term);
+        Path stream = begin(term);
         Caller.of(invitation).call(RunCall.MIRROR, address, Timeouts.current().reply(), (in, out) -> {
+            new FolderMirror(copy, COPIED).describe(out);
             while (isCurrent(stream)) {
-                apply(stream, new FolderMirror.Pass(in, copy));
+                apply(stream, new FolderMirror.Pass(in, copy, stream));
             }
         });
     }
 
-    private synchronized Object begin(long term) throws IOException {
+    private synchronized Path begin(long term) throws IOException {
         if (term < newestTerm || term <= discardedTerm) {
             throw new IOException("term " + term + " is over");
         }
         newestTerm = term;
-        current = new Object();
+        endStream();
+        current = Files.createTempDirectory(Files.createDirectories(arriving()), "");
         return current;
     }
 
-    private synchronized boolean isCurrent(Object stream) {
-        return stream == current;
+    private synchronized boolean isCurrent(Path stream) {
+        return stream.equals(current);
     }
 
-    private synchronized void apply(Object stream, FolderMirror.Pass pass) throws IOException {
+    private synchronized void apply(Path stream, FolderMirror.Pass pass) throws IOException {
         if (isCurrent(stream)) {
             pass.apply();
         }
@@ -86,7 +90,7 @@ public final class RowCopies {
     /** Moves the copy into this machine's own run directory. Returns whether there was one. */
     public synchronized boolean moveTo(Path directory) throws IOException {
         boolean exists = Files.exists(copy.resolve("rounds.csv"));
-        new FolderMirror(copy, COPIED).copyTo(directory);
+        new FolderMirror(copy, COPIED).moveTo(directory);
         discard();
         return exists;
     }
@@ -115,8 +119,19 @@ public final class RowCopies {
         remove();
     }
 
-    private void remove() throws IOException {
+    private Path arriving() {
+        return copy.resolveSibling(copy.getFileName() + "-arriving");
+    }
+
+    private void endStream() throws IOException {
         current = null;
+        if (Files.exists(arriving())) {
+            TemporaryFolder.remove(arriving());
+        }
+    }
+
+    private void remove() throws IOException {
+        endStream();
         if (Files.exists(copy)) {
             TemporaryFolder.remove(copy);
         }

@@ -15,6 +15,7 @@ import laconic.experiment.Experiment;
 import laconic.job.setup.JoinTraining;
 import laconic.job.training.ClusterRun;
 import laconic.job.training.RunFolder;
+import laconic.report.directory.RoundsCsv;
 import laconic.store.RunLogs;
 import laconic.store.RunRecord;
 import laconic.store.WorkerFolders;
@@ -149,7 +150,7 @@ public record RunChoice(WorkerFolders folders, Path runs, Path out, boolean anew
     private static boolean hasTrained(RunFolder directory, KeptRun kept) throws IOException {
         String first = directory.record().first();
         return kept == null
-                ? Files.readAllLines(directory.file("rounds.csv")).size() > 1
+                ? RoundsCsv.hasRows(directory.file("rounds.csv"))
                 : !first.isEmpty()
                         && (kept.record().first().equals(first) || kept.record().hasLeft(first));
     }

@@ -24,7 +24,6 @@ import laconic.job.training.ExperimentOptions;
 import laconic.method.GossipMethod;
 import laconic.network.routing.Endpoint;
 import laconic.network.routing.ServerEndpoint;
-import laconic.node.Report;
 import laconic.node.ScriptQuestion;
 import laconic.process.Scripts;
 import laconic.report.Recorder;
@@ -143,7 +142,7 @@ public class ClusterProgram implements Program.Assembler {
     }
 
     @Override
-    public void write(String text, List<Report> reports, Path directory) throws IOException {
+    public void write(String text, Program.Replay reports, Path directory) throws IOException {
         try (Trial trial = trial(text, List.of())) {
             Recorder recorder = new Recorder(directory, trial);
             reports.forEach(recorder);

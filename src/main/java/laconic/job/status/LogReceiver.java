@@ -6,35 +6,34 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.OptionalLong;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import laconic.experiment.BadInputException;
-import laconic.experiment.Experiment;
 import laconic.network.connection.Connection;
 import laconic.node.event.Logged;
 import laconic.report.directory.LoggedCsv;
 import laconic.report.terminal.RemoteProgress;
+import laconic.store.BoundedLog;
 
 /** The command's end of {@code laconic logs}. A new leader sends the file from its beginning, so the receiver skips the lines that it has had. */
 public final class LogReceiver {
     private final boolean hasNumbers;
     private final Consumer<String> lines;
-
-    /** By the hash of a line, how often that line was given out. */
-    private final Map<String, Integer> given = new HashMap<>();
-
-    /** The same for the lines that have come since the file last began. */
-    private final Map<String, Integer> received = new HashMap<>();
-
+    private final Consumer<String> notes;
+    private final SeenLines seen = new SeenLines();
     private final ByteArrayOutputStream unfinished = new ByteArrayOutputStream();
 
     /** Of the numbers' table; empty until it is whole. */
     private String header = "";
 
-    /** @param hasNumbers whether the file is {@code logged.csv}, whose rows become JSON */
-    public LogReceiver(boolean hasNumbers, Consumer<String> lines) {
+    /**
+     * @param hasNumbers whether the file is {@code logged.csv}, whose rows become JSON
+     * @param notes gets the sentences that are no part of the file
+     */
+    public LogReceiver(boolean hasNumbers, Consumer<String> lines, Consumer<String> notes) {
+        this.notes = notes;
         this.hasNumbers = hasNumbers;
         this.lines = lines;
     }
@@ -46,6 +45,8 @@ public final class LogReceiver {
                 case BEGIN -> begin();
                 case BYTES -> onBytes(readPiece(in));
                 case REFUSAL -> throw new BadInputException(RemoteProgress.printable(in.readUTF()));
+                case BAR -> lines.accept(RemoteProgress.printable(in.readUTF()));
+                case NOTE -> notes.accept(RemoteProgress.printable(in.readUTF()));
                 case END -> {
                     if (unfinished.size() > 0 && !hasNumbers) {
                         onBytes(new byte[] {'\n'});
@@ -67,12 +68,15 @@ public final class LogReceiver {
     }
 
     private void begin() {
-        received.clear();
+        seen.restart();
         unfinished.reset();
         header = "";
     }
 
     private void onBytes(byte[] piece) {
+        if (piece.length == 0) {
+            seen.onEnd();
+        }
         int end = piece.length;
         while (end > 0 && piece[end - 1] != '\n') {
             end--;
@@ -81,19 +85,32 @@ public final class LogReceiver {
             unfinished.write(piece, 0, end);
             String text = unfinished.toString(StandardCharsets.UTF_8);
             unfinished.reset();
-            (hasNumbers
-                            ? rows(text)
-                            : text.lines().map(RemoteProgress::printable).toList())
-                    .forEach(this::give);
+            (hasNumbers ? newRows(text) : newLines(text)).forEach(lines);
         }
         unfinished.write(piece, end, piece.length - end);
     }
 
+    private List<String> newLines(String text) {
+        List<String> news = new ArrayList<>();
+        for (String line : text.lines().toList()) {
+            OptionalLong gap = BoundedLog.linesInGap(line);
+            if (gap.isPresent() ? seen.skip(gap.getAsLong()) : seen.isNew(line.hashCode())) {
+                news.add(RemoteProgress.printable(line));
+            }
+        }
+        return news;
+    }
+
     /** The workers of one report stand in the order of their steps, as a tracker needs them. */
-    private List<String> rows(String text) {
+    private List<String> newRows(String text) {
         String table = header + text;
         header = LoggedCsv.headerOf(table);
-        List<Logged.Line> rows = new ArrayList<>(LoggedCsv.parse(table));
+        List<Logged.Line> rows = new ArrayList<>();
+        for (Logged.Line row : LoggedCsv.parse(table)) {
+            if (seen.isNew(row.hashCode())) {
+                rows.add(row);
+            }
+        }
         for (int from = 0, to = 0; from < rows.size(); from = to) {
             while (to < rows.size() && rows.get(to).seconds() == rows.get(from).seconds()) {
                 to++;
@@ -110,16 +127,7 @@ public final class LogReceiver {
                 .put("worker", row.worker())
                 .put("step", row.step());
         var numbers = line.putObject("numbers");
-        row.numbers().forEach(numbers::put);
+        new TreeMap<>(row.numbers()).forEach(numbers::put);
         return line.toString();
-    }
-
-    private void give(String line) {
-        String hash = Experiment.hash(line);
-        int count = received.merge(hash, 1, Integer::sum);
-        if (count > given.getOrDefault(hash, 0)) {
-            given.put(hash, count);
-            lines.accept(line);
-        }
     }
 }

@@ -1,5 +1,7 @@
 package laconic.job.status;
 
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
 import java.io.Closeable;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -24,18 +26,25 @@ public final class LogSender implements Closeable {
     enum Tag {
         /** The file follows from its first byte. */
         BEGIN,
-        /** A length, and so many bytes. Without bytes it is a heartbeat. */
+        /** A length, and so many bytes. Without bytes it is a heartbeat, and says that the file has no more so far. */
         BYTES,
         /** Nothing more will come. */
         END,
         /** A sentence. */
-        REFUSAL
+        REFUSAL,
+        /** The present state of a line that the script has not ended. */
+        BAR,
+        /** A sentence that is no part of the file. */
+        NOTE
     }
 
     static final String LOG = "log.txt";
     static final int PIECE_BYTES = 1 << 16;
 
     private static final long PAUSE_MILLIS = 1000;
+
+    /** Each state of a bar becomes a line, so a follower gets one only after so many pauses. */
+    private static final int BAR_PAUSES = 5;
 
     private final Path file;
     private final DataOutputStream out;
@@ -45,6 +54,7 @@ public final class LogSender implements Closeable {
 
     private Object fileKey;
     private long sent;
+    private String sentBar = "";
 
     private LogSender(Path file, DataOutputStream out) {
         this.file = file;
@@ -66,27 +76,60 @@ public final class LogSender implements Closeable {
             BooleanSupplier hasSuccessor)
             throws IOException, InterruptedException {
         boolean follows = in.readBoolean();
-        String name = call == RunCall.OUTPUT
-                ? RunDirectory.scriptOutputOf(in.readInt())
-                : in.readBoolean() ? LoggedCsv.NAME : LOG;
+        int worker = call == RunCall.OUTPUT ? in.readInt() : -1;
+        String name = worker >= 0 ? RunDirectory.scriptOutputOf(worker) : in.readBoolean() ? LoggedCsv.NAME : LOG;
         Path file = directory.resolve(name);
-        if (call == RunCall.OUTPUT && !Files.exists(file)) {
-            out.write(Tag.REFUSAL.ordinal());
-            out.writeUTF("the leader has no output of that worker: the worker does not exist, has printed nothing"
-                    + " yet, or has data=\"own\", and then its output stays at its site");
-            return;
+        Path bar = directory.resolve(RunDirectory.barOf(worker));
+        if (worker >= 0 && !Files.exists(file) && read(bar).isEmpty()) {
+            int places = places(directory);
+            if (worker >= places) {
+                out.write(Tag.REFUSAL.ordinal());
+                out.writeUTF("the run has no worker " + worker + "; laconic status lists its workers");
+                return;
+            }
+            out.write(Tag.NOTE.ordinal());
+            out.writeUTF("the leader has no output of that worker so far");
         }
         try (LogSender sender = new LogSender(file, out)) {
             sender.sendNews();
-            for (boolean isLast = !follows; !isLast; ) {
+            sender.sendBar(bar);
+            boolean isLast = !follows;
+            for (long pauses = 1; !isLast; pauses++) {
                 isLast = closed.await(PAUSE_MILLIS, TimeUnit.MILLISECONDS);
                 sender.sendNews();
+                if (pauses % BAR_PAUSES == 0) {
+                    sender.sendBar(bar);
+                }
             }
         }
         if (!follows || !hasSuccessor.getAsBoolean()) {
             out.write(Tag.END.ordinal());
         }
         out.flush();
+    }
+
+    /** The most workers that the run can have. That is unknown until its training begins. */
+    private static int places(Path directory) throws IOException {
+        Config experiment = ConfigFactory.parseString(read(directory.resolve("experiment.conf")));
+        return experiment.hasPath("workers") ? experiment.getInt("workers") : Integer.MAX_VALUE;
+    }
+
+    private static String read(Path small) throws IOException {
+        try {
+            return Files.readString(small);
+        } catch (NoSuchFileException e) {
+            return "";
+        }
+    }
+
+    private void sendBar(Path bar) throws IOException {
+        String state = read(bar);
+        if (!state.isEmpty() && !state.equals(sentBar)) {
+            sentBar = state;
+            out.write(Tag.BAR.ordinal());
+            out.writeUTF(state);
+            out.flush();
+        }
     }
 
     private void sendNews() throws IOException {
@@ -106,7 +149,7 @@ public final class LogSender implements Closeable {
         return Files.readAttributes(file, BasicFileAttributes.class);
     }
 
-    /** A new logged name replaces the file. */
+    /** A new logged name replaces the file, and a long log loses its middle. */
     private boolean isCurrent() throws IOException {
         BasicFileAttributes now = attributes();
         return bytes != null && Objects.equals(now.fileKey(), fileKey) && now.size() >= sent;

@@ -119,7 +119,7 @@ public final class LocalTraining {
         if (trial.keepsEnd()) {
             checkpoint.untilEnd();
         }
-        List<Row> past = openRecorder.rows();
+        List<Row> past = openRecorder.pastRows();
         InjectedFaults injectedFaults = InjectedFaults.of(trial.experiment(), null);
         TrialHost host = (assembled, reports) -> EmbeddedRun.run(
                 assembled.n(), assembled.withSnapshots(checkpoint::isDue), past, reports, checkpoint, injectedFaults);

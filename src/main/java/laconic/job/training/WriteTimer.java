@@ -1,22 +1,39 @@
 package laconic.job.training;
 
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
 import java.time.Duration;
-import java.util.OptionalLong;
 import java.util.function.Consumer;
 import laconic.node.Report;
 import laconic.process.Timeouts;
 
-/** Tells another thread whether a write to a run directory hangs. */
+/** Tells another thread whether a write to a run directory hangs. A writer that uses the processor, as in a pass over a long table, does not hang. */
 public final class WriteTimer {
 
     /** The slowest disk that counts as healthy. */
     private static final long BYTES_A_SECOND = 1 << 20;
 
-    /** Empty between two writes. */
-    private volatile OptionalLong deadline = OptionalLong.empty();
+    private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
 
-    public boolean isOverdue() {
-        return deadline.stream().anyMatch(nanos -> System.nanoTime() - nanos > 0);
+    /** Null between two writes. */
+    private Thread writer;
+
+    private Duration timeout;
+    private long deadline;
+
+    /** The writer's processor time at the last check of this write; -1 before that check. */
+    private long workedNanos;
+
+    public synchronized boolean isOverdue() {
+        if (writer == null) {
+            return false;
+        }
+        long worked = THREADS.getThreadCpuTime(writer.threadId());
+        if (workedNanos >= 0 && worked > workedNanos) {
+            deadline = System.nanoTime() + timeout.toNanos();
+        }
+        workedNanos = worked;
+        return System.nanoTime() - deadline > 0;
     }
 
     Consumer<Report> around(Consumer<Report> recorder) {
@@ -35,11 +52,14 @@ public final class WriteTimer {
         };
     }
 
-    void begin(Duration timeout) {
-        deadline = OptionalLong.of(System.nanoTime() + timeout.toNanos());
+    synchronized void begin(Duration timeout) {
+        this.timeout = timeout;
+        writer = Thread.currentThread();
+        deadline = System.nanoTime() + timeout.toNanos();
+        workedNanos = -1;
     }
 
-    void end() {
-        deadline = OptionalLong.empty();
+    synchronized void end() {
+        writer = null;
     }
 }

@@ -11,7 +11,7 @@ import laconic.process.Timeouts;
 
 /** A single request to a machine that may lead. A {@link Caller} makes it. */
 public enum RunCall {
-    /** The answer is the stream of a {@link laconic.store.FolderMirror}. */
+    /** The request describes the caller's copy, and the answer is the stream of a {@link laconic.store.FolderMirror}. */
     MIRROR(Hello.Purpose.MIRROR, true),
     /** The request is whether the stop is forced. The answer is a sentence, and the name of the result. */
     STOP(Hello.Purpose.STOP, true),

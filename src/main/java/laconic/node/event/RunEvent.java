@@ -6,6 +6,7 @@ import java.util.Locale;
 /** What a {@link laconic.node.Report.Script} tells of a run. A server's log stores these records by their names, so a changed record needs a new name. Released formats also store the sentences in the constants, so those cannot change. */
 public sealed interface RunEvent
         permits RunEvent.Output,
+                RunEvent.Bar,
                 RunEvent.Understood,
                 RunEvent.Exit,
                 RunEvent.Refused,
@@ -33,6 +34,9 @@ public sealed interface RunEvent
 
     /** Lines that a script has printed. */
     record Output(String text) implements RunEvent {}
+
+    /** The line that a script has not ended, such as a progress bar; empty if there is none any more. */
+    record Bar(String text) implements RunEvent {}
 
     /** What Laconic has detected about the training loop. */
     record Understood(String text) implements RunEvent {}

@@ -1,6 +1,7 @@
 package laconic.report.directory;
 
 import java.io.BufferedOutputStream;
+import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.channels.Channels;
@@ -25,6 +26,11 @@ public final class AtomicFile {
     }
 
     public static void write(Path target, Content content) throws IOException {
+        write(target, Long.MAX_VALUE, content);
+    }
+
+    /** Also syncs after each {@code unsyncedMax} bytes. */
+    static void write(Path target, long unsyncedMax, Content content) throws IOException {
         Path temporary = target.resolveSibling(target.getFileName() + ".tmp");
         try {
             try (FileChannel channel = FileChannel.open(
@@ -32,7 +38,7 @@ public final class AtomicFile {
                             StandardOpenOption.CREATE,
                             StandardOpenOption.TRUNCATE_EXISTING,
                             StandardOpenOption.WRITE);
-                    OutputStream out = new BufferedOutputStream(Channels.newOutputStream(channel), 1 << 16)) {
+                    OutputStream out = new BufferedOutputStream(syncing(channel, unsyncedMax), 1 << 16)) {
                 content.writeTo(out);
                 out.flush();
                 channel.force(true);
@@ -42,6 +48,22 @@ public final class AtomicFile {
             Files.deleteIfExists(temporary);
         }
         syncDirectory(target.toAbsolutePath().getParent());
+    }
+
+    private static OutputStream syncing(FileChannel channel, long unsyncedMax) {
+        return new FilterOutputStream(Channels.newOutputStream(channel)) {
+            private long unsynced;
+
+            @Override
+            public void write(byte[] bytes, int from, int length) throws IOException {
+                out.write(bytes, from, length);
+                unsynced += length;
+                if (unsynced > unsyncedMax) {
+                    channel.force(false);
+                    unsynced = 0;
+                }
+            }
+        };
     }
 
     /** Makes the rename itself durable, where the system lets a directory be opened (Windows does not). */

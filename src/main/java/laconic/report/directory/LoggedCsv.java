@@ -1,18 +1,19 @@
 package laconic.report.directory;
 
+import com.fasterxml.jackson.core.io.NumberInput;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.math.MathContext;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import laconic.experiment.Decimal;
@@ -32,30 +33,62 @@ public final class LoggedCsv {
     /** A cell of the header, with or without quotes, and the character after it. */
     private static final Pattern HEADING = Pattern.compile("\\G(?:\"((?:[^\"]++|\"\")*+)\"|([^,\\r\\n]*+))(,|\\r?\\n)");
 
+    /** Takes the table's lines one by one. */
+    @FunctionalInterface
+    public interface Visitor {
+        void visit(Logged.Line line) throws IOException;
+    }
+
     private final Path file;
 
-    /** In the order of the columns. Null until this object has written the file, whose last line a crash may have cut short. */
+    /** In the order of the columns. Null before the first new line. */
     private Set<String> names;
+
+    /** The rows that the file had before this object. Null before the first new line. */
+    private TableFile earlier;
 
     public LoggedCsv(Path directory) {
         file = directory.resolve(NAME);
     }
 
-    /** Adds lines, also to the file of an interrupted run. */
-    public void add(List<Logged.Line> lines) throws IOException {
-        if (names != null
-                && lines.stream()
-                        .allMatch(line -> names.containsAll(line.numbers().keySet()))) {
-            Files.writeString(file, text(lines), StandardOpenOption.APPEND);
-            return;
+    /** Adds lines, also to the file of an interrupted run. Returns those that the file did not have. */
+    public List<Logged.Line> add(List<Logged.Line> lines) throws IOException {
+        boolean isCutShort = false;
+        if (earlier == null) {
+            earlier = new TableFile(file);
+            names = new LinkedHashSet<>(names(earlier.header() + "\n"));
+            isCutShort = !earlier.endsWithWholeRow();
         }
-        List<Logged.Line> all = new ArrayList<>(read());
-        all.addAll(lines);
-        names = new LinkedHashSet<>();
-        all.forEach(line -> names.addAll(line.numbers().keySet()));
-        StringBuilder header = new StringBuilder(String.join(",", POSITION));
-        names.forEach(name -> header.append(',').append(heading(name)));
-        AtomicFile.write(file, header + "\n" + text(all));
+        List<Logged.Line> news = new ArrayList<>();
+        for (Logged.Line line : lines) {
+            if (!earlier.skipTo(position(line) + ",")) {
+                news.add(line);
+            }
+        }
+        int known = names.size();
+        news.forEach(line -> names.addAll(line.numbers().keySet()));
+        if (names.size() > known || isCutShort || !Files.exists(file)) {
+            StringBuilder header = new StringBuilder(String.join(",", POSITION));
+            names.forEach(name -> header.append(',').append(heading(name)));
+            TableFile.widen(file, header.toString(), names.size() - known);
+        }
+        Files.writeString(file, text(news), StandardOpenOption.APPEND);
+        return news;
+    }
+
+    public void close() throws IOException {
+        if (earlier != null) {
+            earlier.close();
+        }
+    }
+
+    /** With the digits that {@code progress.csv} has. */
+    static String timeCell(double seconds) {
+        return new BigDecimal(seconds, new MathContext(9)).stripTrailingZeros().toPlainString();
+    }
+
+    private static String position(Logged.Line line) {
+        return timeCell(line.seconds()) + "," + line.worker() + "," + line.step();
     }
 
     private static String heading(String name) {
@@ -68,11 +101,7 @@ public final class LoggedCsv {
     private String text(List<Logged.Line> lines) {
         StringBuilder text = new StringBuilder();
         for (Logged.Line line : lines) {
-            // The time has the digits that progress.csv has.
-            text.append(new BigDecimal(line.seconds(), new MathContext(9))
-                    .stripTrailingZeros()
-                    .toPlainString());
-            text.append(',').append(line.worker()).append(',').append(line.step());
+            text.append(position(line));
             for (String name : names) {
                 Double value = line.numbers().get(name);
                 text.append(',').append(value == null ? "" : Decimal.exact(value));
@@ -82,9 +111,17 @@ public final class LoggedCsv {
         return text.toString();
     }
 
-    /** All whole lines; none if there is no file. */
-    public List<Logged.Line> read() throws IOException {
-        return parse(Files.exists(file) ? new String(Files.readAllBytes(file), StandardCharsets.UTF_8) : "");
+    /** Visits all whole lines; none if there is no file. */
+    public void forEach(Visitor visitor) throws IOException {
+        try (TableFile table = new TableFile(file)) {
+            List<String> columns = names(table.header() + "\n");
+            for (String row = table.nextRow(); row != null; row = table.nextRow()) {
+                Optional<Logged.Line> line = line(columns, row);
+                if (line.isPresent()) {
+                    visitor.visit(line.get());
+                }
+            }
+        }
     }
 
     /** The beginning of a file's text, up to the end of its header. A quoted name may have a line break. */
@@ -97,41 +134,46 @@ public final class LoggedCsv {
         return text;
     }
 
-    /** The whole lines of a file's text. */
+    /** The whole lines of a text that begins with the header. */
     public static List<Logged.Line> parse(String text) {
-        List<String> columns = new ArrayList<>();
-        int start = 0;
-        for (Matcher cell = HEADING.matcher(text); start == 0 && cell.find(); ) {
-            String heading =
-                    cell.group(1) == null ? cell.group(2) : cell.group(1).replace("\"\"", "\"");
-            boolean hasPrefix =
-                    heading.startsWith(PREFIX) && PREFIXED.matcher(heading).matches();
-            columns.add(hasPrefix ? heading.substring(PREFIX.length()) : heading);
-            start = cell.group(3).equals(",") ? 0 : cell.end();
-        }
-        List<Logged.Line> lines = new ArrayList<>();
-        String rows = start == 0 ? "" : text.substring(start, text.lastIndexOf('\n') + 1);
-        for (String[] cells : rows.lines().map(row -> row.split(",", -1)).toList()) {
-            if (cells.length == columns.size() && cells.length > POSITION.size()) {
-                addLine(columns, cells, lines);
-            }
-        }
-        return lines;
+        String header = headerOf(text);
+        List<String> columns = names(header);
+        return text.substring(header.length(), Math.max(header.length(), text.lastIndexOf('\n') + 1))
+                .lines()
+                .flatMap(row -> line(columns, row).stream())
+                .toList();
     }
 
-    /** Skips a damaged line, which must not keep a run from continuing. */
-    private static void addLine(List<String> columns, String[] cells, List<Logged.Line> lines) {
+    /** The logged names of a header with its line break. */
+    private static List<String> names(String header) {
+        return HEADING.matcher(header)
+                .results()
+                .skip(POSITION.size())
+                .map(cell -> cell.group(1) == null ? cell.group(2) : cell.group(1).replace("\"\"", "\""))
+                .map(heading -> heading.startsWith(PREFIX) && PREFIXED.matcher(heading).matches()
+                        ? heading.substring(PREFIX.length())
+                        : heading)
+                .toList();
+    }
+
+    /** Empty for a damaged row, which must not keep a run from continuing. */
+    private static Optional<Logged.Line> line(List<String> names, String row) {
+        String[] cells = row.split(",", -1);
+        if (names.isEmpty() || cells.length != POSITION.size() + names.size()) {
+            return Optional.empty();
+        }
         try {
-            Map<String, Double> numbers = new TreeMap<>();
-            for (int k = POSITION.size(); k < cells.length; k++) {
-                if (!cells[k].isEmpty()) {
-                    numbers.put(columns.get(k), Double.valueOf(cells[k]));
+            Map<String, Double> numbers = LinkedHashMap.newLinkedHashMap(names.size());
+            for (int k = 0; k < names.size(); k++) {
+                String cell = cells[POSITION.size() + k];
+                if (!cell.isEmpty()) { // Jackson's parser is several times as fast as Java's.
+                    numbers.put(names.get(k), NumberInput.parseDouble(cell, true));
                 }
             }
             double seconds = new BigDecimal(cells[0]).doubleValue();
-            lines.add(new Logged.Line(seconds, Integer.parseInt(cells[1]), Long.parseLong(cells[2]), numbers));
+            return Optional.of(new Logged.Line(seconds, Integer.parseInt(cells[1]), Long.parseLong(cells[2]), numbers));
         } catch (NumberFormatException damaged) {
-            // The other lines stay.
+            return Optional.empty();
         }
     }
 }

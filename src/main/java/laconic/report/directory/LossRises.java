@@ -4,8 +4,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.SequencedSet;
+import java.util.stream.Stream;
 import laconic.node.event.RunEvent;
 
 /** The sentences on a training loss that has risen. They are written at once, so that a continued run still has them. */
@@ -29,10 +32,15 @@ public final class LossRises {
     /** The last few, oldest first. A restarted server may have repeated some. */
     public static List<String> last(Path directory) throws IOException {
         Path file = directory.resolve(FILE);
-        List<String> all = Files.exists(file)
-                ? Files.readAllLines(file).stream().distinct().toList()
-                : List.of();
-        return all.subList(Math.max(0, all.size() - SHOWN), all.size());
+        SequencedSet<String> last = new LinkedHashSet<>();
+        try (Stream<String> lines = Files.exists(file) ? Files.lines(file) : Stream.empty()) {
+            lines.forEach(line -> {
+                if (last.add(line) && last.size() > SHOWN) {
+                    last.removeFirst();
+                }
+            });
+        }
+        return List.copyOf(last);
     }
 
     public static boolean hasEarlierModel(Path directory) {

@@ -13,6 +13,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -42,15 +43,14 @@ public final class ParticipationCsv implements Closeable {
     private final List<Integer> joined = new ArrayList<>();
     private final List<Integer> lost = new ArrayList<>();
 
-    /** @param retained lines, the header first */
-    private ParticipationCsv(Path file, List<String> retained) throws IOException {
-        AtomicFile.write(file, String.join("\n", retained) + "\n");
+    private ParticipationCsv(Path file) throws IOException {
         channel = FileChannel.open(file, StandardOpenOption.APPEND);
         out = new BufferedWriter(Channels.newWriter(channel, StandardCharsets.UTF_8));
     }
 
     public static ParticipationCsv create(Path file) throws IOException {
-        return new ParticipationCsv(file, List.of(HEADER));
+        AtomicFile.write(file, HEADER + "\n");
+        return new ParticipationCsv(file);
     }
 
     /**
@@ -59,9 +59,17 @@ public final class ParticipationCsv implements Closeable {
      * @throws InvalidRunException if there is no such file, or a line that stays is not a row
      */
     public static ParticipationCsv continueAfter(Path file, long round) throws IOException {
-        List<String> retained = new ArrayList<>(List.of(HEADER));
-        read(file).headMap(round, true).forEach((number, row) -> retained.add(line(number, row)));
-        return new ParticipationCsv(file, retained);
+        try (TableFile old = open(file)) {
+            TableFile.replace(file, out -> {
+                out.write(HEADER + "\n");
+                for (String row = old.nextRow(); row != null; row = old.nextRow()) {
+                    if (parse(row, file, old.lineNumber()).getKey() <= round) {
+                        out.append(row).append('\n');
+                    }
+                }
+            });
+        }
+        return new ParticipationCsv(file);
     }
 
     /** Waits until all rows are on the disk. */
@@ -103,24 +111,32 @@ public final class ParticipationCsv implements Closeable {
      * @throws InvalidRunException with one sentence naming the file and line that is wrong
      */
     public static NavigableMap<Long, Round> read(Path file) throws IOException {
-        if (!Files.isRegularFile(file)) {
-            throw new InvalidRunException(file + " does not exist: its run recorded no participation");
-        }
         NavigableMap<Long, Round> rounds = new TreeMap<>();
-        String text = Files.readString(file);
-        List<String> lines =
-                text.substring(0, text.lastIndexOf('\n') + 1).lines().toList();
-        for (int k = 1; k < lines.size(); k++) {
-            String[] cells = lines.get(k).split(",", -1);
-            try {
-                int[] responders =
-                        numbers(cells[1]).stream().mapToInt(Integer::intValue).toArray();
-                rounds.put(Long.parseLong(cells[0]), new Round(responders, numbers(cells[2]), numbers(cells[3])));
-            } catch (NumberFormatException | ArrayIndexOutOfBoundsException e) {
-                throw new InvalidRunException(file + ", line " + (k + 1) + " is not a row of " + HEADER);
+        try (TableFile table = open(file)) {
+            for (String row = table.nextRow(); row != null; row = table.nextRow()) {
+                Map.Entry<Long, Round> round = parse(row, file, table.lineNumber());
+                rounds.put(round.getKey(), round.getValue());
             }
         }
         return rounds;
+    }
+
+    private static TableFile open(Path file) throws IOException {
+        if (!Files.isRegularFile(file)) {
+            throw new InvalidRunException(file + " does not exist: its run recorded no participation");
+        }
+        return new TableFile(file);
+    }
+
+    private static Map.Entry<Long, Round> parse(String row, Path file, long line) throws InvalidRunException {
+        String[] cells = row.split(",", -1);
+        try {
+            int[] responders =
+                    numbers(cells[1]).stream().mapToInt(Integer::intValue).toArray();
+            return Map.entry(Long.parseLong(cells[0]), new Round(responders, numbers(cells[2]), numbers(cells[3])));
+        } catch (NumberFormatException | ArrayIndexOutOfBoundsException e) {
+            throw new InvalidRunException(file + ", line " + line + " is not a row of " + HEADER);
+        }
     }
 
     private static List<Integer> numbers(String cell) {

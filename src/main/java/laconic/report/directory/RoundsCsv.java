@@ -15,6 +15,7 @@ import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
@@ -94,40 +95,44 @@ public final class RoundsCsv implements Closeable {
      * @throws InvalidRunException if a line that stays is not a row
      */
     public static RoundsCsv continueAfter(Path file, long round) throws IOException {
-        String text = Files.readString(file);
-        List<String> lines =
-                text.substring(0, text.lastIndexOf('\n') + 1).lines().toList();
-        if (lines.isEmpty() || !(lines.get(0) + ",").startsWith(HEADER + ",")) {
-            throw new InvalidRunException(file + ", line 1: the header differs from \"" + HEADER + "\"");
-        }
-        List<String> retained = new ArrayList<>(lines.subList(0, 1));
-        long last = -1;
-        for (int i = 1; i < lines.size(); i++) {
-            String cell = lines.get(i).substring(0, Math.max(0, lines.get(i).indexOf(',')));
-            try {
-                long number = Long.parseLong(cell);
-                if (number > round) {
-                    break;
-                }
-                last = number;
-            } catch (NumberFormatException notANumber) {
-                throw new InvalidRunException(
-                        file + ", line " + (i + 1) + ", column round: \"" + cell + "\" is not a whole number");
+        try (TableFile old = new TableFile(file)) {
+            if (!Files.exists(file)) {
+                throw new NoSuchFileException(file.toString());
             }
-            retained.add(lines.get(i));
+            if (!(old.header() + ",").startsWith(HEADER + ",")) {
+                throw new InvalidRunException(file + ", line 1: the header differs from \"" + HEADER + "\"");
+            }
+            long[] last = {-1};
+            TableFile.replace(file, out -> {
+                out.append(old.header()).append('\n');
+                for (String row = old.nextRow(); row != null; row = old.nextRow()) {
+                    long number = roundOf(row, file, old.lineNumber());
+                    if (number > round) {
+                        break;
+                    }
+                    last[0] = number;
+                    out.append(row).append('\n');
+                }
+            });
+            return new RoundsCsv(file, List.of(old.header().split(",")), last[0]);
         }
-        AtomicFile.write(file, String.join("\n", retained) + "\n");
-        return new RoundsCsv(file, List.of(lines.get(0).split(",")), last);
+    }
+
+    private static long roundOf(String row, Path file, long line) throws InvalidRunException {
+        String cell = row.substring(0, Math.max(0, row.indexOf(',')));
+        try {
+            return Long.parseLong(cell);
+        } catch (NumberFormatException notANumber) {
+            throw new InvalidRunException(
+                    file + ", line " + line + ", column round: \"" + cell + "\" is not a whole number");
+        }
     }
 
     /** Adds missing columns, which are empty in earlier rows. Blocks {@link #force} meanwhile. */
     private synchronized void widen(List<String> names) throws IOException {
         out.close();
-        List<String> lines = new ArrayList<>(Files.readAllLines(file));
-        lines.replaceAll(line -> line + ",".repeat(names.size()));
         columns.addAll(names);
-        lines.set(0, String.join(",", columns));
-        AtomicFile.write(file, String.join("\n", lines) + "\n");
+        TableFile.widen(file, String.join(",", columns), names.size());
         open();
     }
 
@@ -139,6 +144,12 @@ public final class RoundsCsv implements Closeable {
     public static long lastRound(Path file) throws IOException {
         try (RoundsCsv rows = continueAfter(file, Long.MAX_VALUE)) {
             return rows.lastRound();
+        }
+    }
+
+    public static boolean hasRows(Path file) throws IOException {
+        try (TableFile table = new TableFile(file)) {
+            return table.nextRow() != null;
         }
     }
 
@@ -178,12 +189,28 @@ public final class RoundsCsv implements Closeable {
     }
 
     /**
-     * Reads a file; unknown values are NaN.
+     * Reads a file; unknown values are NaN. Of a long file it keeps only {@link ThinnedRows some rows}.
      *
      * @throws InvalidRunException naming file, line and column of the first thing that is wrong
      */
     public static List<Row> read(Path file) throws IOException {
-        List<Row> rows = new ArrayList<>();
+        ThinnedRows rows = new ThinnedRows(Files.size(file));
+        forEach(file, rows::add);
+        if (rows.all().isEmpty()) {
+            throw new InvalidRunException(file + ": there is no row; a run has at least the row of round 0");
+        }
+        return rows.all();
+    }
+
+    /** Takes the table's rows one by one. */
+    @FunctionalInterface
+    public interface Visitor {
+        void visit(Row row) throws IOException;
+    }
+
+    /** Visits every row, and fails as {@link #read} does. */
+    public static void forEach(Path file, Visitor visitor) throws IOException {
+        double before = -1;
         try (CsvReader<CsvRecord> csv = CsvReader.builder()
                 .extraFieldStrategy(FieldMismatchStrategy.IGNORE)
                 .missingFieldStrategy(FieldMismatchStrategy.IGNORE)
@@ -199,9 +226,9 @@ public final class RoundsCsv implements Closeable {
                             + header.size() + " columns");
                 } else {
                     Row row = row(header, line.getFields(), where);
-                    double before = rows.isEmpty() ? -1 : rows.getLast().get(Column.ROUND);
                     checkRound(row.get(Column.ROUND), before, where);
-                    rows.add(row);
+                    before = row.get(Column.ROUND);
+                    visitor.visit(row);
                 }
             }
         } catch (CsvParseException broken) {
@@ -210,10 +237,6 @@ public final class RoundsCsv implements Closeable {
         } catch (UncheckedIOException failed) {
             throw failed.getCause();
         }
-        if (rows.isEmpty()) {
-            throw new InvalidRunException(file + ": there is no row; a run has at least the row of round 0");
-        }
-        return rows;
     }
 
     private static void checkHeader(List<String> header, String where) throws InvalidRunException {

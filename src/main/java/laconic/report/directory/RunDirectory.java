@@ -32,10 +32,9 @@ public final class RunDirectory {
         return Files.exists(directory.resolve(EXPERIMENT)) && !Files.exists(directory.resolve("summary.json"));
     }
 
-    /** The progress of the run's training loops; without lines for any other run. */
+    /** The progress of the run's training loops, merged if it is long; without lines for any other run. */
     public static LoopProgress progress(Path directory) throws IOException {
-        Path file = directory.resolve(PROGRESS);
-        return Files.exists(file) ? LoopProgress.parse(Files.readString(file)) : LoopProgress.NONE;
+        return ProgressCsv.read(directory.resolve(PROGRESS));
     }
 
     /**
@@ -76,6 +75,11 @@ public final class RunDirectory {
     /** The file with the output of a worker on a cluster. */
     public static String scriptOutputOf(int worker) {
         return worker == 0 ? SCRIPT_OUTPUT : SCRIPT_OUTPUT.replace(".", "-" + worker + ".");
+    }
+
+    /** The file with the line that a worker's script has not ended, such as a progress bar. It exists only while the run does. */
+    public static String barOf(int worker) {
+        return ".script-" + worker + ".bar";
     }
 
     /** The names of the machines or sites, as a stop has recorded them; empty if it has not. */

@@ -5,9 +5,9 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.regex.Pattern;
+import laconic.store.BoundedLog;
 
 /**
  * Reads the lines that a script appends to its output file, like {@code tail -f}, without escape codes. A progress bar yields only its last
@@ -22,7 +22,10 @@ public final class OutputTail implements Closeable {
 
     private static final Pattern ESCAPE_CODE = Pattern.compile("\\e\\[[0-?]*[ -/]*[@-~]");
 
+    private static final int BAR_LENGTH_MAX = 500;
+
     private final FileChannel file;
+    private final BoundedLog.Place place;
     /** One char for each byte, because a UTF-8 character may be split between two reads. */
     private final StringBuilder line = new StringBuilder();
 
@@ -30,16 +33,23 @@ public final class OutputTail implements Closeable {
     /** The lines by which the cursor is above the lowest one. */
     private int above;
 
+    /** The last state of a bar below the cursor. */
+    private String innerBar = "";
+
+    /** Whether {@link #line} is more than a line that has been read before its end was written. */
+    private boolean isBar;
+
     /** Starts at the file's current end. The file stays readable after it is deleted. */
-    public OutputTail(Path path) throws IOException {
-        file = FileChannel.open(path, StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.READ);
-        file.position(file.size());
+    public OutputTail(BoundedLog log) throws IOException {
+        file = FileChannel.open(
+                log.path(), StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.READ);
+        place = log.newPlace();
     }
 
     /** The next complete lines; null if nothing was appended. Set {@code last} after the script's exit to get an unterminated line. */
     public synchronized String next(boolean last) throws IOException {
         ByteBuffer bytes = ByteBuffer.allocate(READ_BYTES);
-        if (!file.isOpen() || file.read(bytes) <= 0 && (!last || line.isEmpty())) {
+        if (!file.isOpen() || !place.read(file, bytes) && (!last || line.isEmpty())) {
             return null;
         }
         StringBuilder lines = new StringBuilder();
@@ -54,24 +64,41 @@ public final class OutputTail implements Closeable {
                 line.setLength(afterCarriageReturn ? 0 : line.length());
                 line.append(next);
                 if (next == 'A' && line.indexOf(CURSOR_UP, line.length() - CURSOR_UP.length()) >= 0) {
+                    innerBar = line.toString();
                     line.setLength(0);
                     above++;
                 }
             }
             afterCarriageReturn = next == '\r';
+            isBar |= afterCarriageReturn;
         }
         if (line.length() > READ_BYTES) {
             end(lines);
         }
-        return new String(lines.toString().getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8);
+        return decoded(lines.toString());
+    }
+
+    /** The line that the script redraws, or that was already unfinished at the last call; empty for none. */
+    public synchronized String bar() {
+        String outer = ESCAPE_CODE.matcher(line).replaceAll("");
+        String text = outer.isBlank() ? ESCAPE_CODE.matcher(innerBar).replaceAll("") : isBar ? outer : "";
+        isBar |= !line.isEmpty();
+        return decoded(text.substring(Math.max(0, text.length() - BAR_LENGTH_MAX)))
+                .stripTrailing();
+    }
+
+    private static String decoded(String bytes) {
+        return new String(bytes.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8);
     }
 
     private void end(StringBuilder lines) {
         String text = ESCAPE_CODE.matcher(line).replaceAll("");
         if (above == 0 || !text.isBlank()) { // Otherwise the cursor only moves down to an inner bar.
             lines.append(text).append('\n');
+            innerBar = "";
         }
         above = Math.max(0, above - 1);
+        isBar = false;
         line.setLength(0);
     }
 

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
 import java.util.List;
+import laconic.store.BoundedLog;
 
 /** Starts or attaches to a script's process, and reports the state of the latest one. {@code toString} names it in messages. */
 public interface ProcessSource {
@@ -69,7 +70,7 @@ public interface ProcessSource {
     }
 
     /** The file to which the processes print; null if this JVM does not start them. */
-    default Path outputFile() {
+    default BoundedLog outputFile() {
         return null;
     }
 

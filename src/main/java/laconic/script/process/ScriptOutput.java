@@ -1,9 +1,6 @@
 package laconic.script.process;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import laconic.node.event.RunEvent;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -14,12 +11,14 @@ final class ScriptOutput {
     private static final Logger LOG = LoggerFactory.getLogger("laconic.process");
     private static final Logger SITE = LoggerFactory.getLogger("laconic.notice");
 
-    /** Limits the output that a worker forwards on a cluster, because the server stores all of it. */
-    private static final long FORWARDED_MAX = 16 << 20;
+    private static final long BAR_NANOS = 1_000_000_000L;
 
     private final ModelProcess process;
     private final int worker;
-    private long forwarded;
+    private final OutputQuota quota = new OutputQuota(System.nanoTime());
+    private String bar = "";
+    private long barNanos = System.nanoTime();
+    private boolean hasWarned;
     private boolean hasNamedPlace;
 
     ScriptOutput(ModelProcess process, int worker) {
@@ -35,12 +34,16 @@ final class ScriptOutput {
             for (String lines; process.output != null && (lines = process.output.next(isLast)) != null; ) {
                 forward(lines);
             }
+            if (process.output != null && !process.source.isPrivate() && !process.source.storesOutput()) {
+                send("", isLast);
+                sendBar(isLast);
+            }
         } catch (IOException e) {
             LOG.warn("the output of worker {} cannot be read: {}", worker, e.toString());
         }
     }
 
-    private void forward(String lines) throws IOException {
+    private void forward(String lines) {
         if (process.source.isPrivate()) {
             if (!hasNamedPlace) {
                 hasNamedPlace = true;
@@ -50,17 +53,34 @@ final class ScriptOutput {
             lines.lines().forEach(SITE::info);
             return;
         }
-        boolean stored = process.source.storesOutput();
-        if (lines.isEmpty() || stored && worker > 0 || forwarded > FORWARDED_MAX) {
+        if (!process.source.storesOutput()) {
+            send(lines, false);
+        } else if (worker == 0 && !lines.isEmpty()) {
+            process.published.notices.add(new RunEvent.Output(lines));
+        }
+    }
+
+    private void send(String lines, boolean isLast) {
+        String text = quota.pass(lines, System.nanoTime(), isLast);
+        if (!text.isEmpty()) {
+            process.published.notices.add(new RunEvent.Output(text));
+        }
+        if (quota.hasLeftOut() && !hasWarned) {
+            hasWarned = true;
+            process.published.notices.add(new RunEvent.Warning("Worker " + worker
+                    + " has printed more than 16 MB, and prints more than 1 MB a minute. Some lines are left out, but never the last ones."));
+        }
+    }
+
+    private void sendBar(boolean isLast) {
+        if (!isLast && System.nanoTime() - barNanos < BAR_NANOS) {
             return;
         }
-        process.published.notices.add(new RunEvent.Output(lines));
-        forwarded += stored ? 0 : lines.getBytes(StandardCharsets.UTF_8).length;
-        if (forwarded > FORWARDED_MAX) { // A link outside this JVM's temporary folder outlives the JVM.
-            Path file = process.source.outputFile();
-            Path link = Files.createLink(file.getParent().resolveSibling("laconic-" + file.getFileName()), file);
-            process.published.notices.add(new RunEvent.Warning("Worker " + worker
-                    + " has printed more than 16 MB. The rest is only in " + link + " on its machine."));
+        barNanos = System.nanoTime();
+        String now = process.output.bar();
+        if (!now.equals(bar)) {
+            bar = now;
+            process.published.notices.add(new RunEvent.Bar(now));
         }
     }
 }

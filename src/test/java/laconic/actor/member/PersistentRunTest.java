@@ -17,6 +17,7 @@ import laconic.node.Durable;
 import laconic.node.Report;
 import laconic.node.Row;
 import laconic.node.event.LoopProgress;
+import laconic.node.event.RunEvent;
 import laconic.report.metrics.RunOutline;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -54,10 +55,37 @@ class PersistentRunTest {
         return new Report.ModelFile(round, Chunks.of(List.of(new byte[] {(byte) round}, new byte[] {(byte) round, 0})));
     }
 
-    private static List<Report> models(PersistentRun run, long after) throws IOException {
+    private static List<Report> stored(PersistentRun run, long after) throws IOException {
         List<Report> reports = new ArrayList<>();
-        run.reportedAfter(after, false, reports::add);
-        return reports.stream().filter(Report.ModelFile.class::isInstance).toList();
+        try (ReportSubscribers.PastReports past = run.reportedAfter(after, false)) {
+            for (Report report = past.next(); report != null; report = past.next()) {
+                reports.add(report);
+            }
+        }
+        return reports;
+    }
+
+    private static List<Report> models(PersistentRun run, long after) throws IOException {
+        return stored(run, after).stream().filter(Report.ModelFile.class::isInstance).toList();
+    }
+
+    @Test
+    void aClientThatWasAwayFindsTheLastLinesOfALongOutput() throws Exception {
+        PersistentRun run = made(PersistentRun.create(SESSION, "name = test", 1, states));
+        for (int megabyte = 0; megabyte < 20; megabyte++) {
+            RunEvent lines = new RunEvent.Output(("x".repeat(1023) + "\n").repeat(1024) + megabyte + "\n");
+            run.offer(new Report.Script(0, 1, lines), false, ReportQuota.Audience.NOBODY, (report, number) -> {});
+        }
+        Report end = new Report.Finished(Report.Outcome.FAILED, "lost", new double[0]);
+        run.offer(end, false, ReportQuota.Audience.NOBODY, (report, number) -> {});
+
+        List<Report> stored = stored(run, -1);
+        run.close(PersistentRun.Retention.NOTHING);
+
+        assertThat(stored).hasSize(18);
+        assertThat(((Report.Script) stored.get(16)).event().text())
+                .startsWith("[Laconic has left out")
+                .endsWith("x\n19\n");
     }
 
     @Test

@@ -26,6 +26,7 @@ import laconic.network.call.RunCall;
 import laconic.node.event.Logged;
 import laconic.report.directory.LoggedCsv;
 import laconic.report.directory.RunDirectory;
+import laconic.store.BoundedLog;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -61,8 +62,9 @@ class LogsTest {
     private Path directory;
 
     private final List<String> lines = new ArrayList<>();
-    private final LogReceiver log = new LogReceiver(false, lines::add);
-    private final LogReceiver numbers = new LogReceiver(true, lines::add);
+    private final List<String> notes = new ArrayList<>();
+    private final LogReceiver log = new LogReceiver(false, lines::add, notes::add);
+    private final LogReceiver numbers = new LogReceiver(true, lines::add, notes::add);
 
     /** Without a change the request does not follow the file. */
     private void transfer(LogReceiver receiver, boolean hasSuccessor, Change... changes) throws Exception {
@@ -219,14 +221,43 @@ class LogsTest {
 
     @Test
     void aWorkersOutputIsSentOrItsLackIsExplained() throws Exception {
+        append("experiment.conf", "workers = 3\n".getBytes(UTF_8));
         append(RunDirectory.scriptOutputOf(1), "hello\n".getBytes(UTF_8));
+        append(RunDirectory.barOf(1), " 40 %".getBytes(UTF_8));
 
         log.read(answer(RunCall.OUTPUT, new byte[] {0, 0, 0, 0, 1}, false));
+        log.read(answer(RunCall.OUTPUT, new byte[] {0, 0, 0, 0, 2}, false));
 
-        assertThat(lines).containsExactly("hello");
-        assertThatThrownBy(() -> log.read(answer(RunCall.OUTPUT, new byte[] {0, 0, 0, 0, 2}, false)))
+        assertThat(lines).containsExactly("hello", " 40 %");
+        assertThat(notes).containsExactly("the leader has no output of that worker so far");
+        assertThatThrownBy(() -> log.read(answer(RunCall.OUTPUT, new byte[] {0, 0, 0, 0, 3}, false)))
                 .isInstanceOf(BadInputException.class)
-                .hasMessageStartingWith("the leader has no output of that worker");
+                .hasMessageStartingWith("the run has no worker 3");
+    }
+
+    @Test
+    void aFollowerGetsTheNewStatesOfABar() throws Exception {
+        Change[] redraws = IntStream.rangeClosed(1, 10)
+                .<Change>mapToObj(k -> () -> Files.writeString(directory.resolve(RunDirectory.barOf(0)), k + "/10"))
+                .toArray(Change[]::new);
+
+        log.read(answer(RunCall.OUTPUT, new byte[] {1, 0, 0, 0, 0}, false, redraws));
+
+        assertThat(lines).containsExactly("5/10", "10/10");
+    }
+
+    @Test
+    void aLongLogThatLosesItsMiddleRepeatsNoLineAndLosesNone() throws Exception {
+        List<String> printed =
+                IntStream.range(0, 200_000).mapToObj(Integer::toString).toList();
+        Files.write(directory.resolve(LogSender.LOG), printed);
+
+        transfer(log, false, () -> {
+            append("result\n");
+            new BoundedLog(directory.resolve(LogSender.LOG), 1 << 20).shorten();
+        });
+
+        assertThat(lines).hasSize(200_001).endsWith("199999", "result");
     }
 
     @Test

@@ -28,6 +28,17 @@ class WriteTimerTest {
     }
 
     @Test
+    void aWriterThatComputesIsNotOverdue() {
+        Duration timeout = Duration.ofMillis(100);
+        timer.begin(timeout);
+        timer.isOverdue();
+        for (long began = System.nanoTime(); System.nanoTime() - began < 2 * timeout.toNanos(); ) {
+            Thread.onSpinWait();
+        }
+        assertThat(timer.isOverdue()).isFalse();
+    }
+
+    @Test
     void eachReportGetsANewDeadline() {
         timer.begin(PAST);
         timer.around(report -> assertThat(timer.isOverdue()).isFalse()).accept(MODEL);

@@ -1,12 +1,10 @@
 package laconic.script.process.child;
 
 import java.io.IOException;
-import java.io.RandomAccessFile;
 import java.net.StandardProtocolFamily;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -22,6 +20,7 @@ import laconic.script.channel.ProcessGoneException;
 import laconic.script.channel.ProcessSource;
 import laconic.script.channel.SocketPath;
 import laconic.script.channel.Watchdog;
+import laconic.store.BoundedLog;
 import laconic.store.TemporaryFolder;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,14 +37,15 @@ public final class ChildProcesses implements ProcessSource {
     private static final int EXIT_POLLS_MAX = 360;
 
     private static final int IDLE_POLLS_MAX = 12;
+    private static final Duration OUTPUT_CHECK = Duration.ofMillis(200);
     private static final int SIGNALS = 128;
     private static final Logger LOG = LoggerFactory.getLogger("laconic.notice");
     private static final String PYTHON_HINT = "LACONIC_PYTHON can name another Python";
 
     private final Script script;
-    private final Path output;
+    private final BoundedLog output;
     private final MemoryKills memory = new MemoryKills(MachineResources::memoryKills, MachineResources.MEMORY);
-    private long printedBefore;
+    private final BoundedLog.Place lastStart;
     private boolean killed;
     private Process process;
     private volatile boolean hasOwnData;
@@ -53,9 +53,11 @@ public final class ChildProcesses implements ProcessSource {
 
     public ChildProcesses(Script script) throws IOException {
         this.script = script;
-        output = script.output() == null
-                ? Files.createTempFile(TemporaryFolder.onDisk(), "output-", ".txt")
-                : script.output();
+        output = new BoundedLog(
+                script.output() == null
+                        ? Files.createTempFile(TemporaryFolder.onDisk(), "output-", ".txt")
+                        : script.output());
+        lastStart = output.newPlace();
     }
 
     @Override
@@ -70,11 +72,12 @@ public final class ChildProcesses implements ProcessSource {
                 ServerSocketChannel address = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
             address.bind(socketPath.address());
             address.configureBlocking(false);
-            printedBefore = Files.exists(output) ? Files.size(output) : 0;
+            lastStart.moveToEnd();
             killed = false;
             memory.onStart();
             process = startScript(socketPath.path());
             process.onExit().thenRun(timeout::wakeUp);
+            boundOutputOf(process);
             awaitConnection(address, timeout);
             return address.accept();
         } finally {
@@ -83,9 +86,21 @@ public final class ChildProcesses implements ProcessSource {
         }
     }
 
+    private void boundOutputOf(Process writer) {
+        Thread.ofVirtual().name("laconic-output").start(() -> {
+            try {
+                for (boolean hasEnded = false; !hasEnded; output.shorten()) {
+                    hasEnded = writer.waitFor(OUTPUT_CHECK);
+                }
+            } catch (IOException | InterruptedException e) {
+                LOG.info("the output of {} can no longer be kept short: {}", this, e.toString());
+            }
+        });
+    }
+
     private Process startScript(Path socket) throws ProcessGoneException {
         try {
-            return ScriptStart.start(script, socket, output);
+            return ScriptStart.start(script, socket, output.path());
         } catch (IOException e) {
             throw new ProcessGoneException(this + " cannot be started: " + e.getMessage() + "; " + PYTHON_HINT);
         }
@@ -141,7 +156,7 @@ public final class ChildProcesses implements ProcessSource {
                 .flatMap(each -> each.info().totalCpuDuration().stream())
                 .mapToLong(Duration::toMillis)
                 .sum();
-        return processor + output.toFile().length();
+        return processor + output.path().toFile().length();
     }
 
     @Override
@@ -155,7 +170,7 @@ public final class ChildProcesses implements ProcessSource {
     }
 
     @Override
-    public Path outputFile() {
+    public BoundedLog outputFile() {
         return output;
     }
 
@@ -216,11 +231,9 @@ public final class ChildProcesses implements ProcessSource {
     }
 
     private List<String> lastLines() {
-        try (RandomAccessFile file = new RandomAccessFile(output.toFile(), "r")) {
-            file.seek(Math.max(printedBefore, file.length() - LINES_BYTES));
-            byte[] last = new byte[(int) (file.length() - file.getFilePointer())];
-            file.readFully(last);
-            List<String> lines = new String(last, StandardCharsets.UTF_8)
+        try {
+            List<String> lines = lastStart
+                    .last(LINES_BYTES)
                     .lines()
                     .filter(line -> !line.isBlank())
                     .toList();
@@ -228,7 +241,7 @@ public final class ChildProcesses implements ProcessSource {
             int traceback = lines.lastIndexOf(TRACEBACK);
             return lines.subList(traceback < 0 ? first : Math.min(first, traceback), lines.size());
         } catch (IOException e) {
-            return List.of("(" + output + " cannot be read: " + e.getMessage() + ")");
+            return List.of("(" + output.path() + " cannot be read: " + e.getMessage() + ")");
         }
     }
 
@@ -267,7 +280,7 @@ public final class ChildProcesses implements ProcessSource {
     @Override
     public void discard() {
         if (script.output() == null) {
-            output.toFile().delete();
+            output.path().toFile().delete();
         }
     }
 
