@@ -61,7 +61,7 @@ def measure(folder: Path, minutes: int) -> dict[str, int]:
     folder.mkdir()
     (folder / "script.py").write_text(SCRIPT)
     tables = "machine-*/runs/*/logged.csv"
-    with ThreadPoolExecutor() as meter, Loopback(folder, folder / "script.py", idle=(0, 1)) as run:
+    with ThreadPoolExecutor() as meter, Loopback(folder, folder / "script.py", idle=(0,)) as run:
         run.start()
         run.wait("the first numbers", lambda: any(size > 25_000 for size in sizes(folder, tables)))
         (table,) = folder.glob(tables)

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -94,9 +95,11 @@ public enum Column {
         return BY_KEY.get(key);
     }
 
+    private static final Pattern NAME = Pattern.compile("[A-Za-z][A-Za-z0-9_./-]{0,63}");
+
     /** Whether a problem may use this name for a custom column. */
     public static boolean isFree(String name) {
-        return name.matches("[A-Za-z][A-Za-z0-9_./-]{0,63}") && of(name) == null && !RESERVED_NAMES.contains(name);
+        return NAME.matcher(name).matches() && of(name) == null && !RESERVED_NAMES.contains(name);
     }
 
     /** The name in the header of {@code rounds.csv} and in {@code summary.json}. */

@@ -1,11 +1,11 @@
 package laconic.node;
 
 import java.util.ArrayDeque;
-import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
@@ -14,19 +14,23 @@ import java.util.stream.Stream;
  */
 public final class PastRows {
 
-    private static final int NEWEST = 20_000;
+    /** A row has a cell for each logged name, so the limit counts cells. */
+    private static final int CELLS_MAX = 400_000;
 
     private final Deque<Row> newest = new ArrayDeque<>();
+    private long cells;
 
-    /** By column. The first of equal rows stays. */
+    /** By column, each row without the further columns of others. The first of equal rows stays. */
     private final Map<String, Row> lowest = new HashMap<>();
 
     private final Map<String, Row> highest = new HashMap<>();
 
     public void add(Row row) {
         newest.addLast(row);
-        if (newest.size() > NEWEST) {
+        cells += row.cells();
+        while (cells > CELLS_MAX) {
             Row old = newest.removeFirst();
+            cells -= old.cells();
             Column.ALL.forEach(column -> compare(old, column.key()));
             old.further().keySet().forEach(key -> compare(old, key));
         }
@@ -34,17 +38,26 @@ public final class PastRows {
 
     private void compare(Row row, String key) {
         double value = row.get(key);
-        if (!Double.isNaN(value)) {
-            lowest.merge(key, row, (known, other) -> value < known.get(key) ? other : known);
-            highest.merge(key, row, (known, other) -> value > known.get(key) ? other : known);
+        if (Double.isNaN(value)) {
+            return;
         }
+        lowest.compute(key, (_, known) -> known == null || value < known.get(key) ? narrowed(row, key) : known);
+        highest.compute(key, (_, known) -> known == null || value > known.get(key) ? narrowed(row, key) : known);
+    }
+
+    private static Row narrowed(Row row, String key) {
+        Row narrow = new Row();
+        Column.ALL.forEach(column -> narrow.set(column, row.get(column)));
+        return Column.of(key) == null ? narrow.set(key, row.get(key)) : narrow;
     }
 
     /** Oldest first. */
     public List<Row> all() {
-        Stream<Row> best = Stream.concat(lowest.values().stream(), highest.values().stream())
-                .distinct()
-                .sorted(Comparator.comparingLong(Row::round));
-        return Stream.concat(best, newest.stream()).toList();
+        Map<Long, Row> best = new TreeMap<>();
+        Stream.concat(lowest.values().stream(), highest.values().stream())
+                .forEach(row -> best.computeIfAbsent(row.round(), _ -> narrowed(row, Column.ROUND.key()))
+                        .further()
+                        .putAll(row.further()));
+        return Stream.concat(best.values().stream(), newest.stream()).toList();
     }
 }

@@ -62,6 +62,11 @@ public final class Row {
         return further;
     }
 
+    /** How many values it has room for. */
+    public int cells() {
+        return values.length + further.size();
+    }
+
     public long round() {
         return count(Column.ROUND);
     }

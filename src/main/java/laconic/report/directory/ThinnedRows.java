@@ -16,18 +16,23 @@ final class ThinnedRows {
     /** A file up to this size keeps all rows. */
     private static final long WHOLE_BYTES = 32 << 20;
 
-    private static final int FIRST_ROWS = 1000;
+    /** Of a longer file about so much stays. */
+    private static final long SAMPLE_BYTES = 8 << 20;
+
+    /** The first rows all stay, up to so many cells. */
+    private static final int FIRST_CELLS = 25_000;
 
     private final long stretch;
     private final TreeSet<Row> kept = new TreeSet<>(Comparator.comparingLong(Row::round));
     private long count;
+    private long cells;
     private double lowestDecade = Double.POSITIVE_INFINITY;
     private Row lowest;
     private Row highest;
     private Row last;
 
     ThinnedRows(long fileBytes) {
-        stretch = fileBytes <= WHOLE_BYTES ? 1 : 2 * Math.ceilDiv(fileBytes, WHOLE_BYTES);
+        stretch = fileBytes <= WHOLE_BYTES ? 1 : 2 * Math.ceilDiv(fileBytes, SAMPLE_BYTES);
     }
 
     void add(Row row) {
@@ -39,7 +44,8 @@ final class ThinnedRows {
             lowestDecade = decade;
             kept.add(row);
         }
-        if (++count <= FIRST_ROWS || count % stretch == 0) {
+        cells += row.cells();
+        if (++count % stretch == 0 || cells <= FIRST_CELLS) {
             kept.add(lowest);
             kept.add(highest);
             lowest = null;

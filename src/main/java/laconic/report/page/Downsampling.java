@@ -18,6 +18,17 @@ public final class Downsampling {
 
     /** Rows to keep of each run, ascending, together at most {@code rowsMax} as long as that leaves a few per run. */
     public static List<int[]> rows(List<Run> runs, int rowsMax) {
+        return withSpikes(runs, rowsMax).stream()
+                .map(rows -> rows.length <= rowsMax ? rows : sample(rows, rowsMax))
+                .toList();
+    }
+
+    /** With hundreds of columns nearly every row has some spike. */
+    private static int[] sample(int[] rows, int most) {
+        return IntStream.of(places(rows.length, most)).map(k -> rows[k]).toArray();
+    }
+
+    private static List<int[]> withSpikes(List<Run> runs, int rowsMax) {
         if (runs.stream().mapToInt(Run::rows).sum() <= rowsMax) {
             return runs.stream()
                     .map(run -> IntStream.range(0, run.rows()).toArray())

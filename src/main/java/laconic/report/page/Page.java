@@ -29,6 +29,9 @@ public final class Page {
     /** Rows of data that a page carries at most; keeps the file below about 2 MB. */
     private static final int ROWS_MAX = 8_000;
 
+    /** Each logged name is a further column, so a page may have room for fewer rows. */
+    private static final int FURTHER_CELLS_MAX = 200_000;
+
     /** Marks that a page carries of a run. */
     private static final int MARKS_MAX = 1_000;
 
@@ -143,7 +146,7 @@ public final class Page {
     }
 
     private static String data(List<Run> runs, List<String> labels, List<Plot> plots, String first) {
-        List<int[]> selected = Downsampling.rows(runs, ROWS_MAX);
+        List<int[]> selected = Downsampling.rows(runs, rowsMax(runs));
         ObjectNode json = SummaryJson.JSON.createObjectNode();
         ObjectNode columns = json.putObject("columns");
         for (Column column : Column.ALL) {
@@ -212,6 +215,11 @@ public final class Page {
                 ? Column.TIME_S.key()
                 : axis.label().replaceAll("\\W+", "_");
         json.put("key", key).put("label", axis.label()).put("unit", axis.unit()).put("log", axis.log());
+    }
+
+    private static int rowsMax(List<Run> runs) {
+        int columns = runs.stream().mapToInt(run -> run.further().size()).max().orElse(0);
+        return Math.clamp(FURTHER_CELLS_MAX / Math.max(1, columns), 100, ROWS_MAX);
     }
 
     private static void putRun(ObjectNode json, Run run, String label, int[] rows) {
