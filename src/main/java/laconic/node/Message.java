@@ -164,6 +164,16 @@ public sealed interface Message {
     record Grant(long tick, Epoch epoch, BitSet lost) implements Message {}
 
     /**
+     * Coordinator to peer: pause soon, so that an absent peer can return. No later grant of this epoch moves that pause.
+     *
+     * @param tick at which all peers are to pause; 0 until all have sent their {@link Halted}
+     */
+    record Halt(int epoch, long tick) implements Message {}
+
+    /** Peer to coordinator: after a {@link Halt}, this peer trains up to this tick and no further. */
+    record Halted(int epoch, long tick) implements Message {}
+
+    /**
      * Coordinator to peer, in asynchronous gossip: continue, and report after {@code grant.tick} own steps; or, with {@code rest}, pause
      * and report.
      *

@@ -238,7 +238,7 @@ enum Mutant {
     OLD_PROCESS_COUNTS("node/gossip/Coordinator.java", "newest[peer] = process;", ""),
     REPLACED_PROCESS_NOT_LOST("node/gossip/Coordinator.java", "lose(peer, \"a new process stands for it\", out);", ""),
     RETURN_WITHOUT_A_MARK(
-            "node/gossip/CoordinatorNode.java", "lost.get(i) || processes[i] != epoch.processes()[i]", "false"),
+            "node/gossip/CoordinatorNode.java", "members.get(i) && isAbsent(i)", "false"),
     RETURN_KEEPS_WHAT_HAD_ARRIVED("node/gossip/TickingEdge.java", "            arrived.clear();\n", ""),
     RETURN_KEEPS_ITS_VERSION("node/gossip/PeerNode.java", "own.renumber(tick);\n            phase", "phase"),
     RETURN_WITHOUT_RECALL(

@@ -182,6 +182,9 @@ public final class FrameCodec {
             case Message.Update update -> ServerFrames.downlink(update.downlink(), start(out, Kind.UPDATE, from));
             case Message.Updated updated ->
                 start(out, Kind.UPDATED, from).varint(updated.incarnation()).zigzag(updated.round());
+            case Message.Halt halt -> PeerFrames.halt(halt.epoch(), halt.tick(), false, start(out, Kind.UPDATED, from));
+            case Message.Halted halted ->
+                PeerFrames.halt(halted.epoch(), halted.tick(), true, start(out, Kind.UPDATED, from));
             case Message.Fetch fetch ->
                 start(out, Kind.FETCH, from).zigzag(fetch.round()).varint(fetch.index());
             case Message.FileChunk chunk -> {
@@ -325,7 +328,7 @@ public final class FrameCodec {
             case EVALUATION_FAILURE -> new Message.EvaluationFailure(in.varint(), in.text());
             case PART -> ReportFrames.part(in);
             case UPDATE -> new Message.Update(ServerFrames.downlink(in));
-            case UPDATED -> new Message.Updated(in.number(), in.zigzag());
+            case UPDATED -> PeerFrames.updatedOrHalt(in);
             case FETCH -> new Message.Fetch(in.zigzag(), in.number());
             case FILE_CHUNK -> new Message.FileChunk(in.zigzag(), in.number(), in.number(), Chunks.Chunk.of(in.blob()));
             case SEGMENT -> throw new DecodeException("a segment where a whole message is due");

@@ -78,6 +78,24 @@ final class PeerFrames {
         grant(ask.grant(), out);
     }
 
+    /** A frame's first byte has no room for another kind. So a halt is a {@link Message.Updated} with a further byte. */
+    static void halt(int epoch, long tick, boolean isReply, FrameWriter out) {
+        out.varint(epoch).zigzag(tick).u8(isReply ? 1 : 0);
+    }
+
+    static Message updatedOrHalt(FrameReader in) throws DecodeException {
+        int number = in.number();
+        long round = in.zigzag();
+        if (!in.hasMore()) {
+            return new Message.Updated(number, round);
+        }
+        return switch (in.u8()) {
+            case 0 -> new Message.Halt(number, round);
+            case 1 -> new Message.Halted(number, round);
+            default -> throw new DecodeException("a frame is neither a halt nor its reply");
+        };
+    }
+
     static void set(BitSet set, FrameWriter out) {
         out.blob(set.toByteArray());
     }

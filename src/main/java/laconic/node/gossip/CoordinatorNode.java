@@ -26,7 +26,7 @@ import laconic.node.evaluation.Schedule;
  * ticks.
  *
  * <p>It also decides which peers take part. Nobody waits for a peer once it is lost. When all live peers have paused at the granted tick,
- * the next {@link Epoch} begins with the reachable peers.
+ * the next {@link Epoch} begins with the reachable peers. If a peer waits for that, an {@link EarlyPause} ends a long grant.
  */
 public final class CoordinatorNode extends Coordinator {
 
@@ -38,11 +38,13 @@ public final class CoordinatorNode extends Coordinator {
         CONTINUE
     }
 
-    /** The most ticks in one grant, which bounds how long a change of membership waits. */
     private static final long GRANT_TICKS_MAX = 256;
 
-    /** A leaving peer's last model counts as lost after so many of the plan's time-outs. */
-    private static final int LAST_STATUS_TIMEOUTS = 16;
+    /** A peer that could return waits so long for the grant's end. */
+    private static final long RETURN_PATIENCE_NANOS = 2_000_000_000L;
+
+    /** A leaving peer's last model, or the answer to a halt, counts as lost after so many of the plan's time-outs. */
+    private static final int ANSWER_TIMEOUTS = 16;
 
     private final Divided divided;
     private final BitSet paused = new BitSet();
@@ -57,6 +59,12 @@ public final class CoordinatorNode extends Coordinator {
     private AdaptiveTimeout timeout;
     private boolean restored;
     private boolean restoredPaused;
+
+    /** When the grant began, or the peers last changed. */
+    private long changedNanos;
+
+    /** Null unless the peers are halted. Only a new epoch lets them go on. */
+    private EarlyPause early;
 
     /**
      * @param mixing the mixing weights of the whole graph
@@ -142,10 +150,15 @@ public final class CoordinatorNode extends Coordinator {
         paused.clear();
         heard.clear();
         leaving.clear();
+        changedNanos = out.nanos();
+        grantAnew(out);
+        out.wakeAfter(plan.retryNanos(), new Timer(Timer.Cause.RETRY, granted));
+    }
+
+    private void grantAnew(Outbox out) {
         timeout = new AdaptiveTimeout(plan.retry().startingAtMin());
         timeout.onRequest(out.nanos());
         grant(out);
-        out.wakeAfter(plan.retryNanos(), new Timer(Timer.Cause.RETRY, granted));
     }
 
     private void grant(Outbox out) {
@@ -153,10 +166,46 @@ public final class CoordinatorNode extends Coordinator {
         BitSet live = live();
         live.andNot(paused);
         live.stream().forEach(i -> out.send(i, grant));
+        if (early != null) {
+            live().stream().forEach(i -> out.send(i, new Message.Halt(epoch.number(), early.tick())));
+        }
     }
 
-    /** Begins a new epoch at the tick where the live peers have paused, if the membership has changed. */
-    private void renewEpoch(Outbox out) {
+    private void halt(Outbox out) {
+        long reached = live().stream().mapToLong(i -> statuses[i].tick()).max().orElseThrow();
+        long earliest = Math.min(granted, Math.max(reached, epoch.tick()) + 1);
+        early = new EarlyPause(earliest, out.nanos() + ANSWER_TIMEOUTS * plan.timeoutNanos());
+        grantAnew(out);
+    }
+
+    private boolean areTraining() {
+        return !hub.isEvaluating() && !hub.isEnding() && !hub.finished() && !live().isEmpty();
+    }
+
+    private void onHalted(int peer, Message.Halted halted, Outbox out) {
+        if (halted.epoch() == epoch.number() && live().get(peer) && areTraining()) {
+            if (early == null) {
+                halt(out);
+            }
+            early.onAnswer(peer, halted.tick());
+            followHalt(out);
+        }
+    }
+
+    private void followHalt(Outbox out) {
+        if (early == null || !areTraining() || !early.agree(live(), granted, out.nanos())) {
+            return;
+        }
+        if (early.tick() != granted) {
+            granted = early.tick();
+            paused.clear();
+            out.wakeAfter(plan.retryNanos(), new Timer(Timer.Cause.RETRY, granted));
+        }
+        grantAnew(out);
+    }
+
+    /** The peers that an epoch would have if it began now. */
+    private BitSet nextMembers() {
         BitSet members = reachable;
         if (divided == Divided.STOP_MINORITY) {
             members = new BitSet();
@@ -164,15 +213,26 @@ public final class CoordinatorNode extends Coordinator {
                 members = part.cardinality() > members.cardinality() ? part : members;
             }
         }
+        return members;
+    }
+
+    private boolean isAbsent(int i) {
+        return lost.get(i) || newest[i] != epoch.processes()[i];
+    }
+
+    /** Begins a new epoch at the tick where the live peers have paused, if the membership has changed. */
+    private void renewEpoch(Outbox out) {
+        BitSet members = nextMembers();
         long[] processes = new long[plan.n()];
         BitSet returning = new BitSet();
         for (int i = 0; i < processes.length; i++) {
             processes[i] = members.get(i) ? newest[i] : Epoch.NONE;
-            returning.set(i, members.get(i) && (lost.get(i) || processes[i] != epoch.processes()[i]));
+            returning.set(i, members.get(i) && isAbsent(i));
         }
-        if (members.isEmpty() || lost.isEmpty() && Arrays.equals(processes, epoch.processes())) {
+        if (members.isEmpty() || early == null && lost.isEmpty() && Arrays.equals(processes, epoch.processes())) {
             return;
         }
+        early = null;
         beginEpoch(granted, processes, returning, out);
     }
 
@@ -187,6 +247,8 @@ public final class CoordinatorNode extends Coordinator {
             heard.set(from);
             onStatus(from, status, out);
             letLeave(from, out);
+        } else if (message instanceof Message.Halted halted) {
+            onHalted(from, halted, out);
         } else if (Hub.isAnswer(message)) {
             if (hub.onAnswer(from, message, evaluators(), out)) {
                 evaluate(out);
@@ -201,7 +263,7 @@ public final class CoordinatorNode extends Coordinator {
         if (heard.get(peer) || !live().get(peer)) {
             super.onPeerLeft(peer, why, out);
         } else if (leaving.put(peer, why) == null) {
-            out.wakeAfter(LAST_STATUS_TIMEOUTS * plan.timeoutNanos(), new Timer(Timer.Cause.WORKING, peer));
+            out.wakeAfter(ANSWER_TIMEOUTS * plan.timeoutNanos(), new Timer(Timer.Cause.WORKING, peer));
         }
     }
 
@@ -236,6 +298,7 @@ public final class CoordinatorNode extends Coordinator {
     @Override
     void onMembershipChange(Outbox out) {
         paused.andNot(lost);
+        changedNanos = out.nanos();
         hub.onPeers(evaluators(), out);
         if (live().isEmpty()) {
             renewEpoch(out);
@@ -268,6 +331,17 @@ public final class CoordinatorNode extends Coordinator {
                 grant(out);
             }
             out.wakeAfter(plan.retryNanos(), new Timer(Timer.Cause.RETRY, granted));
+            if (early == null && isReturnOverdue(out.nanos())) {
+                halt(out);
+            }
+            followHalt(out);
         }
+    }
+
+    private boolean isReturnOverdue(long nanos) {
+        return nanos - changedNanos >= RETURN_PATIENCE_NANOS
+                && areTraining()
+                && live().cardinality() < plan.n()
+                && nextMembers().stream().anyMatch(this::isAbsent);
     }
 }

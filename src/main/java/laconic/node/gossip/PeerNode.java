@@ -49,6 +49,9 @@ public sealed class PeerNode extends Peer<TickingEdge> permits LoopPeerNode {
     private Epoch epoch;
     private long granted;
 
+    /** Whether a {@link Message.Halt} has ended this epoch's grants. */
+    private boolean isHalted;
+
     /**
      * @param mixing the mixing weights of the whole graph
      * @param process {@link Epoch#FIRST}, or for a replacement, which must join, a number above those of all earlier processes
@@ -188,6 +191,7 @@ public sealed class PeerNode extends Peer<TickingEdge> permits LoopPeerNode {
     public void onMessage(int from, Message message, Outbox out) {
         switch (message) {
             case Message.Grant grant -> grant(grant, out);
+            case Message.Halt halt -> halt(halt, out);
             case Message.Gossip gossip -> {
                 TickingEdge edge = edge(from);
                 if (edge != null) {
@@ -208,22 +212,37 @@ public sealed class PeerNode extends Peer<TickingEdge> permits LoopPeerNode {
             out.send(plan.hub(), broken);
             return;
         }
-        if (steps.isWaiting()) {
-            return; // The open step finishes first; the coordinator repeats the grant.
-        }
-        granted = Math.max(granted, grant.tick());
         if (next.number() > epoch.number()) {
+            if (steps.isWaiting()) {
+                return; // The open step finishes first; the coordinator repeats the grant.
+            }
+            isHalted = false;
+            granted = grant.tick();
             enter(next, out);
+        } else if (isHalted) { // A new coordinator does not know that.
+            out.send(plan.hub(), new Message.Halted(epoch.number(), granted));
+        } else {
+            granted = Math.max(granted, grant.tick());
         }
         for (TickingEdge edge : edges) {
             if (grant.lost().get(edge.neighbour)) {
                 suspend(edge, out);
             }
         }
-        if (phase == Phase.READY && grant.tick() <= tick) {
+        if (isPaused() && grant.tick() <= tick) {
             report(out);
         }
         proceed(out);
+    }
+
+    /** The peer completes its open tick, and the next one, whose gradient it may have requested already. */
+    private void halt(Message.Halt halt, Outbox out) {
+        if (phase != Phase.AWAY && halt.epoch() == epoch.number()) {
+            granted = Math.max(halt.tick(), isHalted ? granted : Math.min(granted, tick + 2));
+            isHalted = true;
+            out.send(plan.hub(), new Message.Halted(epoch.number(), granted));
+            proceed(out);
+        }
     }
 
     private void suspend(TickingEdge edge, Outbox out) {
@@ -415,7 +434,7 @@ public sealed class PeerNode extends Peer<TickingEdge> permits LoopPeerNode {
             proceed(out);
         } else if (phase == Phase.EXCHANGING) {
             if (isLate(out)) {
-                incident(Report.Incident.Kind.ASKED_AGAIN, "the tick is not complete", out);
+                incident(Report.Incident.Kind.ASKED_AGAIN, "a neighbour's update is late, so this peer sends its own again", out);
                 sendAll(true, out);
             }
             armRetry(out);

@@ -80,6 +80,8 @@ class FrameCodecTest {
                 new Message.PeerStatus(100, state, 1234567, 8, 1.25e9, -1, 3, 2),
                 new Message.AsyncExchange(0, 1L << 40, new CatchUp.Replay(41, List.of(increment(41, 5))), -1),
                 new Message.AsyncExchange(1, 0, state8, 3),
+                new Message.Halt(3, 0),
+                new Message.Halted(3, 41),
                 new Message.Ask(7, true, new Message.Grant(12, Epoch.first(9), new BitSet())),
                 new Message.Progress(
                         new Message.PeerStatus(100, state, 1, 8, 1.25e9, -1, 3, 2), 7, true, 9, new long[] {
