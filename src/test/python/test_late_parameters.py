@@ -249,6 +249,22 @@ def test_a_layer_that_the_script_renews_in_each_epoch_is_not_refused(new_run, fi
     assert lists(run.model) == lists(finished(text).model)
 
 
+def test_a_second_change_in_a_later_epoch_is_not_refused(new_run, finished):
+    text = epochs("replace", "epoch in (1, 3)")
+    run = new_run(text).start().train(5).resume().train().finish()
+    assert lists(run.model) == lists(finished(text).model)
+    assert any("has made layers.1.weight, layers.1.bias anew" in each for each in run.warnings)
+
+
+def test_a_continued_run_counts_an_unfrozen_layer_as_exchanged(new_run):
+    text = epochs("model.requires_grad_(True)", ONCE).replace(
+        "optimizers = [optimizer]", "optimizers = [optimizer]; model.layers[0].requires_grad_(False)"
+    )
+    run = new_run(text).start().train(5).resume().train().finish()
+    counts = [each.split(" tensors are exchanged")[0][-6:] for each in run.understood if "are exchanged" in each]
+    assert counts[0] == "3 of 5" and counts[-1] == "5 of 5"
+
+
 STEPS = """
 with laconic.sync(model, optimizer, {options}) as run:
     for step in run.steps(24):

@@ -502,6 +502,12 @@ def test_hugging_face_trains_the_batches_that_it_gets_after_the_last_one(new_run
     assert run.values("event") == [[*range(5, steps + 1, 5)]] * 2 and not run.early
 
 
+def test_a_hugging_face_worker_trains_more_than_an_epochs_steps_if_batches_come_back(new_run):
+    dealer = ListDealer([], [*range(29), 7, 8, 29])
+    run = new_run(PERIODIC.replace("max_steps=12", "num_train_epochs=1"), delay=-1, dealer=dealer)
+    assert [len(own) for own in run.start().train().finish().values("rows")] == [0, 32]
+
+
 def test_scale_lr_trains_as_a_trainer_with_that_multiple_of_the_rate(new_run):
     scaled = HUGGING_FACE.replace("list(range(4))))", "list(range(4))), scale_lr=True)")
     doubled = HUGGING_FACE.replace("learning_rate=0.05", "learning_rate=0.1")

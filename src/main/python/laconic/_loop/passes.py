@@ -288,7 +288,7 @@ class Passes:
         if not shard and not self.has_common_seed:  # With a common seed, the script has a run.shard still to come.
             with loop.reporting_errors():
                 check_unshared(loop.sharing)
-        exchanged, total = len(loop.tensors.trained.parameters), len(list(loop.model.parameters()))
+        exchanged, total = loop.tensors.count_exchanged(loop.model), len(list(loop.model.parameters()))
         buffers = sum(buffer.is_floating_point() for buffer in loop.model.buffers())
         parts = [
             (f"{loop.connection.workers_min} to " if loop.connection.workers_min < loop.sharing.workers else "")

@@ -55,6 +55,12 @@ class Tensors:
             script.gate.shared.begin(self.buffers, self.exchange.copies, held)
             script.gate.admit("vector", self.trained.parameters)  # Only these are ever written to the shared memory.
 
+    def count_exchanged(self, model: torch.nn.Module) -> int:
+        """Of the model's parameters. One that began to train later travels as a buffer, as a restored state shows."""
+        others = [p for p in model.parameters() if id(p) not in self.trained.indexes]
+        changed = {*self.buffers.changed, *self.buffers.waiting}
+        return len(self.trained.parameters) + len(changed.intersection(self.buffers.names_of(others)))
+
     def with_masters(self) -> list[torch.Tensor]:
         """The exchanged parameters and their master weights. An optimizer may hold either."""
         return [*self.trained.parameters, *self.exchange.copies.masters.values()]

@@ -42,6 +42,10 @@ REPEATED = (
     "the restarted script has made {} anew after its first forward pass, which would lose the trained values: make "
     "that change before the forward pass, or only if the model lacks it"
 )
+RENEWED = (
+    "The restarted script has made {} anew, so the trained values are gone. If that change is meant to happen only "
+    "once, make it only if the model lacks it."
+)
 
 
 class LateParameters:
@@ -55,6 +59,7 @@ class LateParameters:
         self.slots: Slots = {}  # at the last look
         self._since, self._renews, self._described = 0, False, Layout()
         self._rebuilt: list[str] = []  # the late parameters that Laconic has made in place of the script
+        self._has_ended_epoch = False  # whether the script has run an epoch's last lines since
         self.dealt_step: Callable[[], int] | None = None  # at its own pace, gives the step of the present batch
         self.has_loop_begun = False  # whether a script that resumes has come to its loop over steps
         self._saved: SavedState | None = None  # while its tensors wait
@@ -98,12 +103,22 @@ class LateParameters:
             self._described = self._layout.describe(slots, self._since, self._renews)
 
     def _on_renewed(self, late: list[torch.Tensor]) -> None:
-        """A script that has never done so before repeats its change, only too late for the saved values."""
+        """A script that has never done so before repeats its change, only too late for the saved values.
+
+        In a later epoch that is rather a second change, as with `if epoch in (1, 3):`.
+        """
         new, now = set(map(id, late)) - set(map(id, self._objects.late)), self._layout.parameters()
         if not self._renews and (lost := [name for name in self._rebuilt if id(now.get(name)) in new]):
             self._rebuilt = []
-            self._connection.fail(UsageError(REPEATED.format(short_list(lost))))
+            if not self._has_ended_epoch:
+                self._connection.fail(UsageError(REPEATED.format(short_list(lost))))
+            self._connection.warn(RENEWED.format(short_list(lost)))
         self._renews = True
+
+    def on_epoch_end(self) -> None:
+        if self._rebuilt and not self._has_ended_epoch:
+            self.look()
+            self._has_ended_epoch = True
 
     def completed(self, place: SavedState) -> SavedState:
         """A place with the layout. While the tensors wait, it has the groups and moments that wait with them."""
@@ -324,7 +339,7 @@ class LateParameters:
                 raise UsageError(REFUSAL.format(error)) from None
             now = self._layout.parameters()
             late = [name for name in lacking if (slot := layout["slots"][name]) and slot["place"] < 0 and name in now]
-            self._rebuilt = late
+            self._rebuilt, self._has_ended_epoch = late, False
             self._unproven = {id(now[name]): name for name in late if has_new_module and now[name].requires_grad}
         self._take()
 

@@ -121,6 +121,7 @@ class Resumption:
         self.load(search=True)
 
     def on_epoch_end(self) -> None:
+        self._late.on_epoch_end()
         if self._leaves_epoch:  # The epoch's last lines may have stepped a schedule.
             self.load()
         self._leaves_epoch = False

@@ -46,6 +46,8 @@ class OwnPaceLoop(HuggingFaceLoop):
         }
         trainer.callback_handler.callbacks.insert(0, type("LaconicPosition", (transformers.TrainerCallback,), hooks)())
         wrap(trainer, "_maybe_log_save_evaluate", self._raise_events)
+        if hasattr(trainer, "_run_epoch"):
+            wrap(trainer, "_run_epoch", _with_room_for_repeats)
 
     @property
     def _counted_workers(self) -> int:
@@ -197,6 +199,13 @@ class OwnPaceLoop(HuggingFaceLoop):
 
     def _steps_taken(self) -> int:
         return self._own_steps
+
+
+def _with_room_for_repeats(run_epoch: Method, *arguments: Any, **named: Any) -> Any:
+    """The trainer would end an epoch after its number of steps. A worker gets more if batches come back."""
+    if "num_update_steps_per_epoch" in named:
+        named["num_update_steps_per_epoch"] *= 2
+    return run_epoch(*arguments, **named)
 
 
 def _added(so_far: tuple[Any, int] | None, loss: Any, filters: bool) -> tuple[Any, int]:
