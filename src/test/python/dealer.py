@@ -14,10 +14,14 @@ def _reply(connection, **fields):
 
 
 class Dealer:
-    """Gives each pass's numbers in ascending order to whoever asks."""
+    """Gives each pass's numbers in ascending order to whoever asks.
+
+    So the workers race for them, as in a real run. A test that needs a worker's numbers takes `ListDealer` or `Rota`.
+    """
 
     def __init__(self):
         self.repeated = {}  # after dealing a key's number, the dealer gives out these numbers again
+        self.late = []  # these numbers of a pass come back when the first worker lingers at its end
         self.closed = set()  # the ranks of the sites that have left a pass
         self.done = []  # the numbers that are in the common model
         self.suspects, self.left_out = {}, []  # each suspect with the rank of its worker
@@ -51,6 +55,8 @@ class Dealer:
                     _reply(
                         connection, number=number, limit=limit, suspect=number in self.suspects, **self._ledger(request)
                     )
+                elif request["do"] == "linger":
+                    _reply(connection, number=self._linger(lane, request["floor"] // PASS))
                 elif request["do"] == "step":
                     self.steps[rank] = request
                     _reply(connection, number=request["floor"] if request["floor"] < self.step_limit else -1)
@@ -68,6 +74,12 @@ class Dealer:
                     self.done += [each % PASS for each in numbers]
                     self._finished.update((lane, each) for each in numbers)
                     merged[lane] = max(merged.get(lane, 0), request["count"])
+
+    def _linger(self, lane, current):
+        with self._lock:
+            numbers, self.late = [current * PASS + each for each in self.late], []
+            self._returned.setdefault((lane, current), []).extend(numbers)
+            return numbers[0] if numbers else -2
 
     def _undo(self, lane, numbers, request, rank):
         with self._lock:
@@ -182,6 +194,8 @@ class Rota(Dealer):
                     is_over = 0 <= request["limit"] <= number
                     following = number + (not is_over)
                     _reply(connection, number=-2 if is_over else number, settled=settled)
+                elif request["do"] == "linger":
+                    _reply(connection, number=-2)
                 elif request["do"] in ("ledger", "settle"):
                     _reply(connection, settled=max(settled, request["ended"] * (request["do"] == "settle")))
                 elif request["do"] == "receive":

@@ -1,7 +1,8 @@
 """A fake JVM for real worker processes: it averages their models, and relays the calls between workers.
 
-Calls are served one at a time, when no worker computes. So a run is deterministic. With a delay or fragments the
-workers merge each answer into their own models, as `LoopVector` in the Java sources describes.
+Calls are served one at a time, when no worker computes. So a run is deterministic, unless `Dealer` deals its batches.
+With a delay or fragments the workers merge each answer into their own models, as `LoopVector` in the Java sources
+describes.
 """
 
 import json

@@ -91,6 +91,16 @@ def test_every_row_comes_once_and_the_schedule_follows_the_position(finished, lo
     assert max(own[-1]["epoch"] for own in run.statuses.values()) == 2
 
 
+@pytest.mark.parametrize("loader", [each.replace(", shuffle=True", "") for each in LOADERS])
+def test_batches_that_come_back_after_the_loaders_end_are_trained_in_their_epoch(new_run, loader):
+    run = new_run(epochs(loader), **AUTO)
+    run.dealer.late = [22, 24]
+    run.start().train().finish()
+    assert run.codes == {0: 0, 1: 0} and not run.warnings
+    assert rows_of(run) == sorted([*ONCE, (0, 44), (0, 45), (0, 48), (0, 49)])
+    assert [own[0][:2] for own in run.values("end")] == [[50, 50]] * 2
+
+
 def test_fixed_settings_deal_in_turn_and_repeat_after_a_resume(new_run):
     calm, run = (
         new_run(epochs(), workers=3).start().train().finish(),

@@ -85,6 +85,9 @@ public interface Node {
     /** For a hub of slices: only these workers' machines are meant to serve. The others do so only if none of these can. */
     default void limitServers(IntPredicate mayServe) {}
 
+    /** For a hub: these workers' scripts start again, so neither an evaluation nor the end should wait for them. The node may keep the set. */
+    default void onRestarting(BitSet workers, Outbox out) {}
+
     /**
      * For a worker whose machine is told to leave: hands over what the run needs of it. The host repeats the call after each event.
      *

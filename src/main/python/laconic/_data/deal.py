@@ -6,7 +6,7 @@ import copy
 import math
 from collections import deque
 from collections.abc import Callable, Iterator
-from itertools import islice
+from itertools import batched, islice
 from typing import Any
 
 import torch
@@ -45,7 +45,12 @@ class Deal:
         self._draw, self.length, self.together, self._stop, self._found = draw, length, together, stop, found
         self.is_over = False  # whether the workers have drawn all numbers
         self.short_end: int | None = None  # the last index of a number that has fewer batches than the others
+        self.lingers: Callable[[], bool] = bool
+        """Is called after the script's last batch. Returns whether the pass has numbers again."""
         self._is_picking = False
+        self._items: Iterator[Any] | None = None  # all workers'
+        self._kept, self._read = _Kept(), 0
+        self._load_further: Callable[[], Callable[[], Any]] = lambda: self._load
         self._picked: deque[int] = deque()  # the indexes that the loader has taken, and the script has not received
         self._load: Callable[[], Any] = lambda: END
         self._loaded: list[Any] = []
@@ -69,12 +74,13 @@ class Deal:
             yield from items
             return
         self._is_picking, self.together = True, math.lcm(self.together, together)
-        kept, read = _Kept(), 0
+        self._items = items = items if self._items is None else self._items  # A second call goes on with the first's.
+        kept, self.is_over = self._kept, False
         while (number := self._draw(kept.first, self.end and -(-self.end // self.together), self.together)) is not None:
-            while read <= number * self.together and read != self.length:
+            while self._read <= number * self.together and self._read != self.length:
                 group = list(islice(items, self.together))
-                read += len(group)
-                self.length = read if len(group) < self.together else self.length
+                self._read += len(group)
+                self.length = self._read if len(group) < self.together else self.length
                 kept.add(group)
             own = [each for each in kept.get(number) if each is not ELSEWHERE]
             if 0 < len(own) < self.together:
@@ -84,22 +90,30 @@ class Deal:
                 yield item
         self.is_over = True
         if self.length is None:
-            self._find_length(items, read)
+            self._find_length(items)
         elif self.end == self.length:  # A sampler may count its passes at its end.
-            deque(islice(items, self.length - read + 1), maxlen=0)
+            self._read_on(items, self.length + 1)
 
-    def _find_length(self, items: Iterator[Any], read: int) -> None:
+    def _read_on(self, items: Iterator[Any], end: int) -> None:
+        for group in batched(islice(items, max(0, end - self._read)), self.together):
+            self._read += len(group)
+            self._kept.add(list(group))
+
+    def _find_length(self, items: Iterator[Any]) -> None:
         """Another worker may have come to the stream's end.
 
         This one reads on to it, because the next pass's steps count from there.
         """
         if most := self._found() * self.together:
-            read += sum(1 for _ in islice(items, max(0, most + 1 - read)))
-            self.length = read if read <= most else None
+            self._read_on(items, most + 1)
+            self.length = self._read if self._read <= most else None
 
-    def read_from(self, load: Callable[[], Any]) -> None:
-        """load: gives the loader's next batch, or `END`. The loader takes its items from `pick`."""
-        self._load = load
+    def read_from(self, load: Callable[[], Any], further: Callable[[], Callable[[], Any]]) -> None:
+        """load: gives the loader's next batch, or `END`. The loader takes its items from `pick`.
+
+        further: starts that loader again, for numbers that come back after its end.
+        """
+        self._load, self._load_further = load, further
 
     def read_numbers(self) -> None:
         """For a pass without a loader: its batches are the numbers themselves."""
@@ -110,17 +124,27 @@ class Deal:
             self._picked.extend([] if number is None else [number])
             return END if number is None else number
 
-        self._load = load
+        def further() -> Callable[[], Any]:
+            self.is_over = False
+            return load
+
+        self.read_from(load, further)
+
+    def _next(self) -> Any:
+        while (batch := self._load()) is END and self.is_over and self.lingers():
+            self._is_picking = False
+            self._load = self._load_further()
+        return batch
 
     def upcoming(self) -> int | None:
         """The index of the script's next batch; None if it gets no more. It may load that batch."""
         if not self._picked and not self._loaded:
-            self._loaded.append(self._load())
+            self._loaded.append(self._next())
         return self._picked[0] if self._picked else None
 
     def load(self) -> Any:
         """The script's next batch, or `END`."""
-        return self._loaded.pop() if self._loaded else self._load()
+        return self._loaded.pop() if self._loaded else self._next()
 
     def take_index(self) -> int | None:
         """The index of the batch that `load` has given last. None if a wrapper gives more batches than its loader."""

@@ -165,6 +165,10 @@ class Shard:
             pass
         return batches
 
+    def further_batches(self, address: Address) -> Iterator[Any]:
+        """After the end of `batches`: those that `pick` takes from the items that it has kept."""
+        return self.batches(address)
+
     def _skips_unloaded(self, exactly: bool) -> bool:
         return False
 
@@ -234,6 +238,9 @@ class Stream(Shard):
 
     differs: Callable[[Iterator[Any]], bool] | None = None
     """Reads the first batches, sets `repeats`, and returns whether each worker has a stream of its own."""
+
+    def further_batches(self, address: Address) -> Iterator[Any]:
+        return self._turns(iter(()))
 
     def _drops(self) -> bool:
         """A stream with a length drops nothing: the script may have read its count before the repeats were known."""

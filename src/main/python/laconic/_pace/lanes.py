@@ -89,6 +89,8 @@ class Lanes:
         self._unsent: dict[int, deque[int]] = {}
         self._in_step: set[Dealt] = set()  # those that the script has received since its last step
         self._floors: dict[int, int] = {}  # by lane, the dealer's first number of the open pass
+        # by lane, the floor and the limit of a pass that has no more numbers, but in which the script still is
+        self._staying: dict[int, dict[str, int]] = {}
         self.suspects: set[Dealt] = set()  # the drawn numbers that were in an accident
         self.left_out: set[Dealt] = set()
         self._is_set_aside = False
@@ -154,14 +156,16 @@ class Lanes:
         first, since, standstill = self[lane].current * PASS, time.monotonic(), Standstill()
         self._open(lane)
         self._floors.setdefault(lane, first + floor)
+        bounds = {"floor": first + floor, "limit": NO_LIMIT if count is None else first + count}
+        stays = self.is_training_thread and self.may_exchange and not self.sites  # A site's numbers go to no other.
         with self._rounds.waiting(self.is_training_thread):
             while not self._connection.ended:
-                reply = self._ask(
-                    "draw", lane, since, floor=first + floor, limit=NO_LIMIT if count is None else first + count
-                )
+                reply = self._ask("draw", lane, since, **bounds, **({"stays": True} if stays else {}))
                 number, found = int(reply.get("number", WAIT)), reply.get("limit", NO_LIMIT)
                 self.found[lane] = 0 if found == NO_LIMIT else found - first
                 self.suspects.update([(lane, number)] * reply.get("suspect", False))
+                if number == OVER and stays:
+                    self._staying[lane] = bounds
                 if number == OVER and self.is_training_thread and self.may_exchange:
                     self.on_over(
                         lane, partial(self._is_settled, lane, first + (self.found[lane] or count or PASS), self._merges)
@@ -174,6 +178,27 @@ class Lanes:
                     self._idle(standstill, (reply.get("undrawn"), self[lane].settled))
         self.found[lane] = 0
         return None
+
+    def linger(self, lane: int, waits: bool) -> bool:
+        """The script has had its last batch of a pass. Returns whether a lost worker's numbers have come back.
+
+        waits: whether that batch has had its step. `Hand.linger` in the Java sources says how long this waits.
+        """
+        bounds, standstill = self._staying.pop(lane, None), Standstill()
+        if not bounds or not self.is_training_thread:
+            return False
+        with self._rounds.waiting():
+            while not self._connection.ended:
+                reply = self._ask("linger", lane, 0, **bounds, waits=waits)
+                if (number := int(reply.get("number", WAIT))) != WAIT:
+                    return number != OVER
+                if self._connection.channel.disconnected:
+                    self._connection.interrupted()
+                self._idle(standstill, (reply.get("undrawn"), self[lane].settled))
+        return False
+
+    def stop_lingering(self, lane: int) -> None:
+        self._staying.pop(lane, None)
 
     def _idle(self, standstill: Standstill, dealing: object) -> None:
         connection, rounds = self._connection, self._rounds
@@ -399,6 +424,7 @@ class Lanes:
     def restore(self, saved: dict[int, dict[str, Any]]) -> None:
         """The script reads its open passes anew, so the numbers in its loaders go back."""
         self._lanes, self._turns, self._floors = {lane: Lane(**each) for lane, each in saved.items()}, {}, {}
+        self._staying = {}
         for lane, each in self._lanes.items():
             # Releases up to d744de27 have not counted. The count begins with the open pass.
             if "trained" not in saved[lane]:

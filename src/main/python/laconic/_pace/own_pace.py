@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Generator, Iterator
 from dataclasses import asdict, dataclass, field
+from functools import partial
 from itertools import count
 from typing import Any
 
@@ -135,6 +136,7 @@ class OwnPace:
 
     def _begin(self, dealt: Pass, loop: str, first: int | None) -> Pass:
         self._open[dealt.lane] = dealt
+        dealt.deal.lingers = lambda: self.lanes.linger(dealt.lane, dealt is self._leading and self.timeline.has_stepped)
         if dealt.lane == min(self._open) <= FIRST_LOADER and (
             dealt.lane == STEPS or dealt.accumulation or not self._is_in_steps()
         ):
@@ -228,6 +230,7 @@ class OwnPace:
         """The script has left a pass."""
         if self._open.get(dealt.lane) is not dealt:
             return
+        self.lanes.stop_lingering(dealt.lane)
         is_whole = self._is_whole(dealt) and dealt.deal.upcoming() is None
         if dealt is self._leading:
             self._tell("end", self._length(dealt) if is_whole else self._length_at_break(dealt), is_whole)
@@ -268,6 +271,5 @@ class OwnPace:
 
 def _reading(dealt: Pass, shard: Shard, address: Address, load: Load) -> Pass:
     shard.pick = dealt.deal.pick
-    batches = shard.batches(address)
-    dealt.deal.read_from(lambda: load(batches))
+    dealt.deal.read_from(partial(load, shard.batches(address)), lambda: partial(load, shard.further_batches(address)))
     return dealt

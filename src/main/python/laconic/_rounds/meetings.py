@@ -22,6 +22,9 @@ which it was `restored`. While it waits: the round `since` which it has reported
 its `mark`.
 """
 
+SKIPPED_ROUNDS = 2
+"""A worker that has not reported so many rounds may still take part: it skips a round when a slice moves."""
+
 
 class Meetings:
     def __init__(
@@ -156,7 +159,7 @@ class Meetings:
             rounds.exchange_now()
             if not rounds.owed:
                 awaited = self._awaited(leaves)
-                if all(_has_arrived(each, connection.round, leaves) for each in awaited):
+                if all(_has_arrived(each, connection.round, leaves) for each in awaited) and not self._lacks_steps():
                     steps = [
                         each["step"]
                         for each in awaited
@@ -165,6 +168,14 @@ class Meetings:
                     self.mark = max([self.mark, *(each.get("mark", 0) for each in awaited)])
                     self.surplus = self._position.step - min(steps, default=self._position.step)
                     break
+
+    def _lacks_steps(self) -> bool:
+        """Whether a worker has skipped the last round, and has not reported all its steps."""
+        round = self._connection.round
+        return self._rounds.delay == AUTO and any(
+            each and round - SKIPPED_ROUNDS <= each["round"] < round and not _has_arrived(each, each["round"], False)
+            for each in self._peers.gathered("waiting", brief=True)
+        )
 
     def keeps_waiting(self, peer: int, copied: dict[str, Any]) -> bool:
         """Whether the meeting at which this worker has copied a peer's state needs a further round."""

@@ -51,6 +51,7 @@ public final class Hub {
     private Cause cause = Cause.OTHER;
     private boolean finished;
     private PendingEvaluation evaluation;
+    private BitSet avoided = new BitSet();
 
     /** @param absent the workers that are absent now, for the final report */
     public Hub(Plan plan, Schedule schedule, HubModel model, Supplier<List<Report.Absent>> absent) {
@@ -285,8 +286,23 @@ public final class Hub {
         }
     }
 
+    /** From now on these nodes evaluate only if no other one can. */
+    public void avoid(BitSet nodes, BitSet available, Outbox out) {
+        avoided = nodes;
+        if (!available.isEmpty()) {
+            onPeers(available, out);
+        }
+    }
+
+    private BitSet preferred(BitSet available) {
+        BitSet others = (BitSet) available.clone();
+        others.andNot(avoided);
+        return others.isEmpty() ? available : others;
+    }
+
     /** Asks another node if the evaluating one is no longer available. */
-    public void onPeers(BitSet available, Outbox out) {
+    public void onPeers(BitSet all, Outbox out) {
+        BitSet available = preferred(all);
         if (evaluation == null || evaluation.asked() >= 0 && available.get(evaluation.asked())) {
             return;
         }
@@ -300,7 +316,7 @@ public final class Hub {
     /** Repeats the request if the evaluating node has restarted. */
     public void onJoin(int node, BitSet available, Outbox out) {
         if (evaluation != null && evaluation.asked() == node) {
-            evaluation.ask(available, out);
+            evaluation.ask(preferred(available), out);
         }
     }
 
@@ -308,7 +324,7 @@ public final class Hub {
     public void onTimer(Timer timer, BitSet available, Outbox out) {
         if (isOpen(timer.number())) {
             share(out);
-            evaluation.onTimer(available, out);
+            evaluation.onTimer(preferred(available), out);
         }
     }
 

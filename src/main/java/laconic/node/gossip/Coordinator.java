@@ -57,6 +57,9 @@ public abstract class Coordinator implements Node {
 
     private boolean isOver;
 
+    /** The peers whose scripts start again. They take part without steps. */
+    private BitSet restarting = new BitSet();
+
     /** Set when a peer leaves a method that needs all peers: why the run stops unless the others leave at the same tick. Otherwise null. */
     private String stopReason;
 
@@ -157,6 +160,27 @@ public abstract class Coordinator implements Node {
             statuses[i] = new PeerCounts().status(in.isBefore(3) ? rounds : in.count(), statuses[i].model(), 0);
         }
         hub.load(in, rounds);
+    }
+
+    @Override
+    public void onRestarting(BitSet workers, Outbox out) {
+        restarting = workers;
+        hub.avoid(workers, evaluators(), out);
+        if (!isOver && !hub.isEnding() && !hub.finished() && !live().isEmpty() && leaveWithOthers()) {
+            endAsAllHaveLeft(out);
+        }
+    }
+
+    /** If all other peers have left, so have those whose scripts start again: they would find no step to take. Returns whether that is so. */
+    private boolean leaveWithOthers() {
+        BitSet live = live();
+        if (left.isEmpty() || !live.stream().allMatch(restarting::get)) {
+            return false;
+        }
+        left.or(live);
+        lost.or(live);
+        reachable.andNot(live);
+        return true;
     }
 
     @Override
@@ -274,7 +298,7 @@ public abstract class Coordinator implements Node {
             lose(peer, "it has left: " + why, out);
         }
         whyLeft = why;
-        if (left.cardinality() == plan.n() || method.survives() && live().isEmpty()) {
+        if (left.cardinality() == plan.n() || method.survives() && leaveWithOthers()) {
             endAsAllHaveLeft(out);
         } else if (method.survives()) {
             onMembershipChange(out);

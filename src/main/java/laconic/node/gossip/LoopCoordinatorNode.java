@@ -194,7 +194,8 @@ public final class LoopCoordinatorNode extends Coordinator {
             giveUpMean("all peers were lost before they had their mean", out);
             return;
         }
-        MeanTree tree = MeanTree.of(++orders, granted, mixing, plan.n(), members, counted);
+        MeanTree made = MeanTree.of(++orders, granted, mixing, plan.n(), members, counted);
+        MeanTree tree = model.isRequested ? made.asLast() : made;
         means.begin(new Order<>(members, peer -> calls.average(peer, tree), () -> out.wakeAfter(0, ANSWERED)));
     }
 

@@ -241,10 +241,11 @@ public final class LoopPeerNode extends PeerNode {
     /** Null for an outdated tree. */
     private Averaging attemptOf(MeanTree tree) {
         boolean counts = tree.counted().contains(peer);
-        if (tree.order() > order && !(counts && broken == null && isGrantedBeyond(tree.tick()))) {
+        boolean isInLaterTick = broken == null && isGrantedBeyond(tree.tick());
+        if (tree.order() > order && (!counts || !isInLaterTick || tree.isLast())) {
             accept(tree.order());
             commonTick = NO_TICK;
-            if (!counts) { // It may still be in a tick of its own.
+            if (!counts || isInLaterTick) { // It may still be in a tick of its own, as while its script starts again.
                 withdraw();
             }
             averaging = new Averaging(tree, this, calls);

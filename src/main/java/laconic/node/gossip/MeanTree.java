@@ -14,8 +14,9 @@ import laconic.method.topology.Mixing;
  * @param tick at which the peers have paused
  * @param parents by peer; {@link #NOBODY} for the root, and for a peer that takes no part
  * @param counted the peers whose models count. The others only get the mean
+ * @param isLast whether the run ends with this mean
  */
-public record MeanTree(long order, long tick, List<Integer> parents, List<Integer> counted) {
+public record MeanTree(long order, long tick, List<Integer> parents, List<Integer> counted, boolean isLast) {
 
     static final int NOBODY = -1;
 
@@ -47,7 +48,11 @@ public record MeanTree(long order, long tick, List<Integer> parents, List<Intege
             left.clear(child);
         }
         return new MeanTree(
-                order, tick, List.of(parents), counted.stream().boxed().toList());
+                order, tick, List.of(parents), counted.stream().boxed().toList(), false);
+    }
+
+    MeanTree asLast() {
+        return new MeanTree(order, tick, parents, counted, true);
     }
 
     List<Integer> children(int peer) {

@@ -151,6 +151,11 @@ public final class SlicedHubNode implements Node {
     }
 
     @Override
+    public void onRestarting(BitSet workers, Outbox out) {
+        hub.avoid(workers, assigner.reachable(), out);
+    }
+
+    @Override
     public BitSet lost() {
         return assigner.lost();
     }

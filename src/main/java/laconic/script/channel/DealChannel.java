@@ -29,7 +29,8 @@ import laconic.script.worker.Loop;
  * one. Each request is a line of JSON, which may also have the fields of {@code Lane} in {@code lanes.py}.
  *
  * <pre>
- * draw {lane, floor, limit} → {number, suspect, limit, settled, trained, left_out, by_site, last_left_out, absent, finished}
+ * draw {lane, floor, limit, stays} → {number, suspect, limit, settled, trained, left_out, by_site, last_left_out, absent, finished}
+ * linger {lane, floor, limit, waits} → the same; after a draw with {@code stays} has ended the pass, see {@link Hand#linger}
  * ledger {lane} → the same without a number; settle {lane} → likewise, once the dealer has settled the ended passes
  * receive {lane, number, the loop's position}, merged {lane, count}, undo {lane, count, suspects, bad}, close {lane, floor}
  * leave {lane}; return {lane}, after a rest
@@ -85,6 +86,7 @@ public final class DealChannel implements Loop.Hands, Closeable {
             // The script is gone, which its main channel reports.
         } finally {
             isOpen = false;
+            wake.run();
         }
     }
 
@@ -143,16 +145,22 @@ public final class DealChannel implements Loop.Hands, Closeable {
             case "leave" -> hand.leave();
             case "return" -> hand.comeBack();
             default -> {
-                long limit = request.get("limit").longValue();
-                long number = hand.draw(floor, limit);
+                long number = draw(hand, floor, request);
                 if (number == Hand.WAIT) {
                     awaitBoard();
-                    number = hand.draw(floor, limit);
+                    number = draw(hand, floor, request);
                 }
                 return reply(hand, number, floor);
             }
         }
         return null;
+    }
+
+    private static long draw(Hand hand, long floor, JsonNode request) {
+        long limit = request.get("limit").longValue();
+        return request.get("do").textValue().equals("linger")
+                ? hand.linger(floor, limit, request.get("waits").booleanValue(), System.nanoTime())
+                : hand.draw(floor, limit, request.path("stays").asBoolean());
     }
 
     private void awaitBoard() throws InterruptedException {
@@ -194,6 +202,11 @@ public final class DealChannel implements Loop.Hands, Closeable {
 
     private static List<Long> numbers(JsonNode list) {
         return list.valueStream().map(JsonNode::longValue).toList();
+    }
+
+    /** False once the script is gone. */
+    public boolean isOpen() {
+        return isOpen;
     }
 
     public synchronized boolean isDue() {

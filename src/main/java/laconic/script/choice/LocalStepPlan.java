@@ -46,6 +46,11 @@ public record LocalStepPlan(
         return steps == AUTO && (fragments != 0 || rule instanceof PresetRule);
     }
 
+    /** Whether a round may have any number of a worker's steps, even none. With fixed settings a run repeats bit for bit instead. */
+    public boolean allowsRoundsWithoutScript() {
+        return measuresRounds() && delay == AUTO && residualInModel;
+    }
+
     /** The automatic settings of a run; null if the experiment fixes the settings. */
     public RoundSettings automatic(List<Layer> layers, boolean ownData) {
         if (steps != AUTO) {

@@ -114,6 +114,9 @@ public final class Dealer {
         Stream<Seat> drawing = seats.values().stream().filter(each -> !each.meets());
         long undrawn = lowest(drawing.flatMap(each -> awaited(each, heard)), note.floor());
         long settled = lowest(seats.values().stream().flatMap(each -> each.owned().stream()), 0);
+        if (sites != null) { // After a stop, the absent site may be back in time for these numbers.
+            settled = Math.min(settled, outcomes.sites().firstAhead(note.floor()));
+        }
         List<Long> known =
                 List.copyOf(limits.tailMap(Numbers.pass(note.floor())).values());
         suspects.headMap(settled).clear();
@@ -152,7 +155,7 @@ public final class Dealer {
     }
 
     private boolean areAllLost() {
-        return seats.values().stream().allMatch(each -> each.isLost);
+        return seats.values().stream().allMatch(each -> each.isLost && !each.hasModel);
     }
 
     public void onReachable(boolean areAll) {
@@ -187,9 +190,19 @@ public final class Dealer {
 
     /** The worker cannot be reached. */
     public void onLost(int worker) {
+        lose(worker, false);
+    }
+
+    /** The worker's script starts again, and the others do not wait for it. */
+    public void onScriptLost(int worker) {
+        lose(worker, true);
+    }
+
+    private void lose(int worker, boolean hasModel) {
         Seat seat = seats.get(worker);
         if (seat != null) {
             seat.isLost = true;
+            seat.hasModel = hasModel;
             revoke(seat, Long.MAX_VALUE);
         }
     }

@@ -27,6 +27,15 @@ public final class Hand {
     private static final long NOTE_NANOS = 150_000_000;
     private static final long URGENT_NOTE_NANOS = 20_000_000;
 
+    /** The notes that settle a pass take about so long. */
+    private static final long SETTLING_NANOS = 100_000_000;
+
+    /** A script lingers if that should take at most a twentieth of the pass. A wait of up to this long may take a quarter. */
+    private static final long BRIEF_NANOS = 2_000_000_000L;
+
+    /** It gives up after this time, plus three times the expected one. Another script may wait for it, as at a meeting. */
+    private static final long LINGER_NANOS = 1_000_000_000L;
+
     /** The speed is measured over this many steps. */
     private static final int TIMED = 8;
 
@@ -132,6 +141,14 @@ public final class Hand {
     private final TreeSet<Long> leftOut = new TreeSet<>();
     private final Deque<Long> stepNanos = new ArrayDeque<>();
 
+    /** When the script got each of {@link #received}. */
+    private final Deque<Long> receipts = new ArrayDeque<>();
+
+    /** When the script got its first number of the open pass, and until when it lingers there; null before. */
+    private Long passNanos;
+
+    private Long lingerNanos;
+
     private long floor;
     private long limit = NO_LIMIT;
     private long asked;
@@ -163,6 +180,12 @@ public final class Hand {
 
     /** The script's next number of the pass that {@code from} is in; else {@link #WAIT} or {@link #OVER}. */
     public long draw(long from, long knownLimit) {
+        return draw(from, knownLimit, false);
+    }
+
+    /** @param stays whether the script can still get numbers of this pass after {@link #OVER}, by {@link #linger} */
+    public long draw(long from, long knownLimit, boolean stays) {
+        lingerNanos = null;
         floor = Math.max(floor, from);
         limit = knownLimit;
         long end = limit == NO_LIMIT ? Numbers.nextPass(from) : limit;
@@ -177,15 +200,47 @@ public final class Hand {
             isUrgent |= 2 * held.size() <= dealt || held.headSet(end).isEmpty();
             return number;
         }
+        return overOrWait(from, end, true, stays);
+    }
+
+    private long overOrWait(long from, long end, boolean mayBeOver, boolean stays) {
         if (board.undrawn >= end
+                && mayBeOver
                 && !awaitsSites
                 && returned.subSet(Math.min(floor, end), end).isEmpty()) {
-            floor = Math.max(floor, lane == Numbers.Lane.STEPS ? end : Numbers.nextPass(from));
+            if (!stays) {
+                floor = Math.max(floor, lane == Numbers.Lane.STEPS ? end : Numbers.nextPass(from));
+                passNanos = null;
+            }
             return OVER;
         }
         waits = true;
         isUrgent = true;
         return WAIT;
+    }
+
+    /**
+     * Keeps a script that has trained its last batch in the pass, until all workers' steps are in the common model. If a worker dies before
+     * that, this script can still take its numbers. It does not wait if that would slow the run much.
+     *
+     * @param mayWait false if the script's last batch has no step yet
+     * @return a number that has come back, which the script has still to draw; else {@link #WAIT} or {@link #OVER}
+     */
+    public long linger(long from, long knownLimit, boolean mayWait, long nanos) {
+        long end = knownLimit == NO_LIMIT ? Numbers.nextPass(from) : knownLimit;
+        waits = false;
+        if (!held.subSet(Math.min(floor, end), end).isEmpty()) {
+            return held.ceiling(floor);
+        }
+        lingerNanos = lingerNanos == null ? nanos + (mayWait ? patience(nanos) : 0) : lingerNanos;
+        return overOrWait(from, end, board.ledger.settled() >= end || nanos - lingerNanos >= 0, false);
+    }
+
+    /** The age of this worker's oldest step that still travels shows how long the last steps will need. */
+    private long patience(long nanos) {
+        long expected = SETTLING_NANOS + (receipts.isEmpty() ? 0 : nanos - receipts.element());
+        long pass = passNanos == null ? 0 : nanos - passNanos;
+        return expected <= Math.max(pass / 20, Math.min(pass / 4, BRIEF_NANOS)) ? LINGER_NANOS + 3 * expected : 0;
     }
 
     /** With {@link EqualSteps} the script names its next step, and gets that step or {@link #WAIT}. Each round has a note. */
@@ -211,6 +266,8 @@ public final class Hand {
     public void receive(long number, long nanos) {
         drawn.remove(number);
         received.add(number);
+        receipts.add(nanos);
+        passNanos = passNanos == null ? nanos : passNanos;
         if (receivedNanos != null) {
             stepNanos.add(nanos - receivedNanos);
         }
@@ -224,6 +281,7 @@ public final class Hand {
     public void onMerged(long count) {
         for (; merged < count; merged++) {
             done.add(received.remove());
+            receipts.remove();
         }
     }
 
@@ -231,6 +289,7 @@ public final class Hand {
     public void undo(int count) {
         for (int k = 0; k < count; k++) {
             returned.add(received.removeLast());
+            receipts.removeLast();
         }
         isUrgent = true;
     }
@@ -257,6 +316,7 @@ public final class Hand {
     /** The script has left its pass. It can train no number below {@code newFloor} any more. */
     public void closePass(long newFloor) {
         floor = Math.max(floor, newFloor);
+        passNanos = null;
         waits = false;
         giveBack(drawn);
         giveBack(held.headSet(floor));

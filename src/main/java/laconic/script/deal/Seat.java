@@ -28,6 +28,9 @@ final class Seat {
 
     boolean isLost;
 
+    /** Whether only the script is lost, so that the worker still has the model. */
+    boolean hasModel;
+
     /** The worker gets no number below this one, unless it waits: it has been too slow to draw them. */
     long recalled;
 

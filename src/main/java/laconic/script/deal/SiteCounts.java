@@ -45,6 +45,14 @@ final class SiteCounts {
         return number < reached.getOrDefault(Numbers.pass(number), 0L);
     }
 
+    /** The lowest skipped number from this one on that no script has got beyond; else {@link Long#MAX_VALUE}. */
+    long firstAhead(long from) {
+        return skipped.tailSet(from).stream()
+                .filter(number -> !isReached(number))
+                .findFirst()
+                .orElse(Long.MAX_VALUE);
+    }
+
     void onSkipped(long number) {
         skipped.add(number);
     }

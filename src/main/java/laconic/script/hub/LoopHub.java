@@ -59,6 +59,7 @@ public final class LoopHub extends NodeWrapper {
     private final BitSet reachable = new BitSet();
     private final ModelBeforeJump earlier;
     private final boolean everyModel;
+    private volatile BitSet restarting = new BitSet();
     private long rounds;
     private long modelRound;
     private volatile boolean hasStarted;
@@ -128,6 +129,10 @@ public final class LoopHub extends NodeWrapper {
                 node.onCheckpoint(round, this);
             }
             Board answer = board.answer(worker, lacksModel(worker) ? note.withoutHands() : note, nanos());
+            if (end == null && !restarting.equals(board.restarting())) {
+                restarting = board.restarting();
+                node.onRestarting(restarting, this);
+            }
             if (end == null) {
                 followPin();
             }
@@ -176,11 +181,11 @@ public final class LoopHub extends NodeWrapper {
     private CompletableFuture<Report.ModelFile> exportPinned() {
         if (!(node instanceof LoopCoordinatorNode peers)) {
             // The site that has left may never answer, and the others would train on meanwhile.
-            return files.exportLiveFirst(sites.presentWorkers(), new LoopRequest.Export(0, 0));
+            return export(sites.presentWorkers(), new LoopRequest.Export(0, 0));
         }
         pinnedMean = RemotePeers.future(peers.wantMean(0));
         CompletableFuture<Report.ModelFile> file =
-                pinnedMean.thenCompose(taken -> files.exportLiveFirst(peers.live(), new LoopRequest.Export(0, rounds)));
+                pinnedMean.thenCompose(taken -> export(peers.live(), new LoopRequest.Export(0, rounds)));
         peers.holdMeanUntil(RemotePeers.reply(file));
         return file;
     }
@@ -313,7 +318,7 @@ public final class LoopHub extends NodeWrapper {
 
     /** A worker may have a round that this hub does not know, as with slices. */
     private void saveNewestModel() {
-        files.export(new LoopRequest.Export(modelRound, rounds)).thenAccept(newest -> {
+        export(all(), new LoopRequest.Export(modelRound, rounds)).thenAccept(newest -> {
             if (newest != null && meter.hasSteps()) {
                 host().report(newest);
             } else {
@@ -321,6 +326,18 @@ public final class LoopHub extends NodeWrapper {
             }
             endScripts(new LoopRequest.Abort());
         });
+    }
+
+    /** A script that starts again would answer only when it has loaded. */
+    private CompletableFuture<Report.ModelFile> export(BitSet live, LoopRequest.Export request) {
+        live.andNot(restarting);
+        return files.exportLiveFirst(live, request);
+    }
+
+    private BitSet all() {
+        BitSet all = new BitSet();
+        all.set(0, plan.n());
+        return all;
     }
 
     /** Whether the run is about to stop. Any thread may call this. */
@@ -360,7 +377,7 @@ public final class LoopHub extends NodeWrapper {
     /** Before a stop: a worker's newest model; null for none, or if an earlier model is pinned. Any thread may call this. */
     public CompletableFuture<Report.ModelFile> newestModel() {
         return isRunning() && pinnedFile == null
-                ? files.export(new LoopRequest.Export(0, 0))
+                ? export(all(), new LoopRequest.Export(0, 0))
                 : CompletableFuture.completedFuture(null);
     }
 

@@ -26,10 +26,6 @@ final class ModelFiles {
         this.spools = spools;
     }
 
-    CompletableFuture<Report.ModelFile> export(LoopRequest.Export request) {
-        return export(all, request);
-    }
-
     /** A peer that is about to return would answer with its own earlier model. */
     CompletableFuture<Report.ModelFile> exportLiveFirst(BitSet live, LoopRequest.Export request) {
         return export(

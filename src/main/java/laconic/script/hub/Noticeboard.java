@@ -39,6 +39,7 @@ final class Noticeboard {
     private final Map<Integer, WorkerNames.Name> names = new TreeMap<>();
     private final SortedMap<Integer, Logged> logged = new TreeMap<>();
     private final Map<Integer, List<Gpus.Gpu>> gpus = new TreeMap<>();
+    private final Restarts restarts = new Restarts();
 
     /** The workers whose scripts took numbers at their last note. */
     private final BitSet drawing = new BitSet();
@@ -77,10 +78,11 @@ final class Noticeboard {
         hear(worker, note.status().name());
         early.compute(worker, (same, before) -> note.status().early());
         tallies.compute(worker, (same, before) -> note.status().tally());
+        boolean isExcused = restarts.hear(worker, note, sites.exist() || !deals(), nanos);
         Map<Integer, Hand.Board> hands = new TreeMap<>();
         note.hands().forEach((lane, hand) -> {
             Dealer dealer = dealers.computeIfAbsent(lane, absent -> new Dealer(Numbers.Lane.of(lane)));
-            dealer.onReachable(areAllReachable);
+            dealer.onReachable(areAllReachable && !restarts.isAnyGivenUp());
             hands.compute(lane, (same, none) -> dealer.answer(worker, hand, nanos));
             if (dealer.awaited() == worker) {
                 waits.onAwaited(worker, hand.stride().host(), nanos);
@@ -90,6 +92,11 @@ final class Noticeboard {
             drawing.set(worker, note.hands().values().stream().noneMatch(Hand.Note::hasLeft));
         }
         sites.hear(worker, note);
+        if (isExcused && restarts.giveUp(worker)) {
+            dealers.values().forEach(dealer -> dealer.onScriptLost(worker));
+            sites.onLost(worker);
+            events.accept(new RunEvent.Remark("Worker " + worker + " waits for its script. The others train on."));
+        }
         dealers.values().stream()
                 .map(Dealer::turnout)
                 .filter(Objects::nonNull)
@@ -117,7 +124,13 @@ final class Noticeboard {
                 calibration == null ? null : calibration.decision(),
                 meter.arrivedRound(),
                 sites.pin(worker),
-                losses.hear(worker, note.status().jump()));
+                losses.hear(worker, note.status().jump()),
+                isExcused);
+    }
+
+    /** The workers whose scripts start again. */
+    BitSet restarting() {
+        return restarts.workers();
     }
 
     LossWatch losses() {
@@ -148,6 +161,7 @@ final class Noticeboard {
         for (int worker = reachable.nextClearBit(0); worker < workers; worker = reachable.nextClearBit(worker + 1)) {
             int lost = worker;
             dealers.values().forEach(dealer -> dealer.onLost(lost));
+            restarts.onLost(lost);
             meter.onLost(lost);
             limit.onLost(lost);
             sites.onLost(lost);

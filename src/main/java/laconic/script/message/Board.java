@@ -12,6 +12,7 @@ import laconic.script.deal.Hand;
  * @param arrivedRound the messages of earlier rounds have arrived everywhere, so their times can be summed
  * @param pin null if the hub does not know
  * @param jumps what the hub knows of {@link Note.Status#jump}s
+ * @param isExcused whether the run goes on without this worker's script, while that starts again
  */
 public record Board(
         Map<Integer, Hand.Board> hands,
@@ -19,7 +20,8 @@ public record Board(
         Calibration.Decision decision,
         long arrivedRound,
         Pin pin,
-        Jumps jumps) {
+        Jumps jumps,
+        boolean isExcused) {
 
     /**
      * @param areInDoubt whether a worker's jump may have spoiled the model, so that the model from before that jump must stay

@@ -40,9 +40,19 @@ public record Note(
      * @param early where and why the script has ended before its last step; else null
      * @param tally null until the script has ended
      * @param name null if neither the machine nor the site has one
+     * @param lacksScript whether the script has died or failed, and no new process is ready
      */
-    public record Status(long kept, long jump, String early, Tally tally, WorkerNames.Name name) {
+    public record Status(long kept, long jump, String early, Tally tally, WorkerNames.Name name, boolean lacksScript) {
         public static final Status NONE = new Status(0, 0, null, null, null);
+
+        /** The status of a worker with a script. */
+        public Status(long kept, long jump, String early, Tally tally, WorkerNames.Name name) {
+            this(kept, jump, early, tally, name, false);
+        }
+
+        public Status withoutScript() {
+            return new Status(kept, jump, early, tally, name, true);
+        }
     }
 
     /** The measurements since the last ones. {@code roundTrip} is the seconds of the last note; NaN for none. */

@@ -1,6 +1,7 @@
 package laconic.script.process;
 
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +27,9 @@ import laconic.script.choice.RoundSettings;
 final class LoopModel extends WorkerModel<LoopModel.Result> {
 
     private static final float[] NONE = {};
+
+    private static final Oracle.Gradient NO_CHANGE = Oracle.Gradient.of(
+            (first, into) -> Arrays.fill(into, 0), (first, count, into, at) -> Arrays.fill(into, at, at + count, 0));
 
     /** The location of a displacement. It stays in the vector, and is copied here before another request of the same step. */
     static final class Result {
@@ -62,6 +66,9 @@ final class LoopModel extends WorkerModel<LoopModel.Result> {
             }
         }
         prepared = null;
+        if (plan.allowsRoundsWithoutScript() && processes.workers() > 1) {
+            processes.loop(worker).process.allowRestartsAside();
+        }
         Path folder = processes.loop(worker).folder();
         if (folder != null) {
             processes.storeStart(folder);
@@ -90,6 +97,9 @@ final class LoopModel extends WorkerModel<LoopModel.Result> {
 
     @Override
     Oracle.Gradient accept(Answer<Result> answer, boolean whole) {
+        if (answer.future().join().containsKey(LoopProcess.EXCUSED)) {
+            return NO_CHANGE;
+        }
         if (!((ScriptRequest.Steps) answer.request()).isAgain()) {
             evaluator.recordAnswer(worker, answer.x(), NONE, answer.future().join());
         }
@@ -175,7 +185,7 @@ final class LoopModel extends WorkerModel<LoopModel.Result> {
         ModelDescription model = processes.begun().join();
         boolean mayBePinned = model.ownData() && model.ownPace();
         TrainingLoop loop = processes.loop(worker);
-        return mayBePinned && loop.postponesCheckpoint(round) || isCheckpointPinned() || loop.stop.isFinal();
+        return mayBePinned && loop.postponesCheckpoint(round) || isCheckpointPinned() || loop.stop.isFinal() || loop.isRestarting();
     }
 
     @Override

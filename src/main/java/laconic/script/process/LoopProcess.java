@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import laconic.node.event.RunEvent;
@@ -14,6 +15,7 @@ import laconic.script.channel.ProcessException;
 import laconic.script.channel.ProcessGoneException;
 import laconic.script.channel.ScriptErrors;
 import laconic.script.vector.Parameters;
+import laconic.script.worker.Restart;
 
 /** The requests that only a training loop's {@link ModelProcess} gets: steps, states, a return, a departure and the end. */
 final class LoopProcess {
@@ -23,6 +25,15 @@ final class LoopProcess {
 
     private static final float[] NONE = {};
 
+    /** The only metric of a round that has gone without the script. No column can have this name. */
+    static final String EXCUSED = "(excused)";
+
+    /** Answers such a round. A worker that is alone for a moment would otherwise close rounds for ever, and read no board. */
+    private static final Executor SOON = CompletableFuture.delayedExecutor(10, TimeUnit.MILLISECONDS, Runnable::run);
+
+    final Restart restart = new Restart();
+
+    private final int worker;
     private final ModelProcess process;
     private final PublishedState published;
     private final ScriptErrors errors;
@@ -39,8 +50,19 @@ final class LoopProcess {
     /** Whether the process has been asked for steps, and has not left the run. */
     private volatile boolean training;
 
+    /** Otherwise the open round waits for a script that starts again. */
+    private volatile boolean restartsAside;
+
+    private volatile long openRound;
+
+    /** The starts beside the rounds since the last report, and why the last of them has failed. */
+    private int starts;
+
+    private String startFailure;
+
     LoopProcess(ModelProcess process, int worker) {
         this.process = process;
+        this.worker = worker;
         published = process.published;
         errors = process.errors;
         published.onDeparted = this::onLastReport;
@@ -66,15 +88,49 @@ final class LoopProcess {
         }
     }
 
+    /** From now on a lost script starts again beside the rounds. */
+    void allowRestartsAside() {
+        restartsAside = process.source.canRestart();
+    }
+
     /** As {@link ModelProcess#ask}. */
     CompletableFuture<Map<String, Double>> ask(ScriptRequest request, Parameters x) {
+        if (request instanceof ScriptRequest.Steps steps) {
+            openRound = steps.round();
+            published.away = restart.isLoading();
+            return restartsAside ? report(steps, x) : queue(steps, x);
+        }
+        return queue(request, x);
+    }
+
+    /** The script's report of a round, unless the round goes without the script. */
+    private CompletableFuture<Map<String, Double>> report(ScriptRequest.Steps steps, Parameters x) {
+        return restart.isExcused().thenCompose(isExcused -> {
+            if (isExcused) {
+                published.rounds = steps.round() + 1;
+                return CompletableFuture.supplyAsync(() -> Map.of(EXCUSED, 1.0), SOON);
+            }
+            published.away = false;
+            return queue(steps, x)
+                    .thenCompose(it -> it == null ? report(steps, x) : CompletableFuture.completedFuture(it));
+        });
+    }
+
+    /** As {@link laconic.script.message.Note.Status#lacksScript}. A script may die between two requests. */
+    boolean lacksScript() {
+        ChannelSession open = process.session;
+        boolean isGone = open == null || open.deals != null && !open.deals.isOpen() || errors.isFailing();
+        return restartsAside && !departing && (restart.isLoading() || isGone);
+    }
+
+    private CompletableFuture<Map<String, Double>> queue(ScriptRequest request, Parameters x) {
         return process.queue(() -> {
             process.begun().join();
             published.markBusy();
             try {
                 return request instanceof ScriptRequest.Steps steps
                         ? train(steps, x)
-                        : process.withRetries(request, () -> connected().ask(request, Map.of(), x, NONE, NONE));
+                        : process.withRetries(request, () -> restarted().ask(request, Map.of(), x, NONE, NONE));
             } finally {
                 published.markIdle();
             }
@@ -94,6 +150,7 @@ final class LoopProcess {
                 .thenApply(done -> Map.of());
     }
 
+    /** Null if the script has begun to start again beside the rounds. */
     private Map<String, Double> train(ScriptRequest.Steps steps, Parameters x) {
         if (departing && (!training || errors.isFailing())) {
             throw awaitClose();
@@ -109,13 +166,22 @@ final class LoopProcess {
                 }
                 errors.checkRestart(ModelProcess.RESTARTS);
                 if (process.session == null && !departing && process.source.canRestart()) {
+                    checkStarts();
                     String news = "Worker %s starts its script again in round %s.";
                     published.notices.add(new RunEvent.Remark(news.formatted(steps.worker(), steps.round())));
+                    if (restartsAside) {
+                        startAside();
+                        return null;
+                    }
                 }
                 ChannelSession session = connected();
                 training = true;
                 return session.ask(steps, fieldsOfLoop(), x, NONE, NONE);
             });
+            if (measured == null) {
+                return null;
+            }
+            starts = 0;
             training = !measured.containsKey(ChannelSession.LEFT);
             process.timeout.onTraining(training);
             if (departing && !training) {
@@ -128,6 +194,50 @@ final class LoopProcess {
         } finally {
             published.rounds = steps.round() + 1;
         }
+    }
+
+    private void checkStarts() {
+        if (starts >= ModelProcess.RESTARTS) {
+            String why = startFailure == null ? process.source + " has ended before its first round" : startFailure;
+            throw new ProcessException(why + ", " + starts + " times in a row", process.source.output());
+        }
+    }
+
+    private void startAside() {
+        starts++;
+        startFailure = null;
+        beginRestart();
+        process.onThread(false, open -> restartNow()).whenComplete((done, e) -> restart.end());
+    }
+
+    private void beginRestart() {
+        restart.begin();
+        published.away = true;
+    }
+
+    /** Starts the script, and has it do the slow part of its return. */
+    private void restartNow() throws IOException, ProcessGoneException {
+        try {
+            connected();
+            errors.onRecovery();
+            prepare(openRound);
+        } catch (IOException | ProcessGoneException | ProcessException e) {
+            startFailure = e.getMessage();
+            throw e;
+        }
+    }
+
+    /** The session for an evaluation or an export. If the script must start for that, the hub asks another worker meanwhile. */
+    private ChannelSession restarted() throws IOException, ProcessGoneException {
+        if (process.session == null && restartsAside && !departing) {
+            beginRestart();
+            try {
+                restartNow();
+            } finally {
+                restart.end();
+            }
+        }
+        return connected();
     }
 
     private ChannelSession connected() throws IOException, ProcessGoneException {
@@ -183,18 +293,18 @@ final class LoopProcess {
     }
 
     /** The script's part of {@link TrainingLoop#prepareReturn}. After a failure the first request for steps starts a new process. */
-    CompletableFuture<Void> prepareReturn(int worker, long round) {
+    CompletableFuture<Void> prepareReturn(long round) {
         published.away = true;
         return process.onThread(false, open -> {
-            if (prepare(worker, round)) {
+            if (prepare(round)) {
                 process.disconnect(true);
-                prepare(worker, round);
+                prepare(round);
             }
         });
     }
 
     /** Returns whether the script can catch up only as a new process. */
-    private boolean prepare(int worker, long round) throws IOException, ProcessGoneException {
+    private boolean prepare(long round) throws IOException, ProcessGoneException {
         if (departing
                 || errors.isFailing()
                 || errors.hasExitedEarly()

@@ -157,7 +157,7 @@ public final class TrainingLoop implements Loop {
      * @return never fails: the first round repeats what is left undone
      */
     CompletableFuture<Void> prepareReturn(long round) {
-        return CompletableFuture.allOf(process.prepareReturn(worker, round), machine.start(worker))
+        return CompletableFuture.allOf(process.prepareReturn(round), machine.start(worker))
                 .exceptionally(e -> null);
     }
 
@@ -261,7 +261,6 @@ public final class TrainingLoop implements Loop {
         if (!(request instanceof ScriptRequest.Steps steps) || steps.isAgain()) {
             return process.ask(request, x);
         }
-        published.away = false;
         if (isReturning() && !hasTrained()) {
             returning.onFirstRequest();
         }
@@ -281,6 +280,9 @@ public final class TrainingLoop implements Loop {
 
     /** The script has reported a round without an error. A script that starts later must find the sites as they are now. */
     private void onReport(Map<String, Double> measured) {
+        if (measured.containsKey(LoopProcess.EXCUSED)) {
+            return;
+        }
         times.onReport();
         process.fields.remove(CONTINUES);
         returning.onReport(measured.containsKey(ChannelSession.LEFT));
@@ -299,12 +301,22 @@ public final class TrainingLoop implements Loop {
     @Override
     public DealChannel hands() {
         DealChannel deals = process.deals();
-        return deals == null ? null : deals.waking(this::wake);
+        return deals == null || lacksScript() ? null : deals.waking(this::wake);
     }
 
     @Override
     public Note.Status status() {
-        return published.status(machine.machineName());
+        Note.Status status = published.status(machine.machineName());
+        return lacksScript() ? status.withoutScript() : status;
+    }
+
+    private boolean lacksScript() {
+        return !isEnding && process.lacksScript();
+    }
+
+    /** Whether the script starts again, so that it has no state to save beside a checkpoint. */
+    boolean isRestarting() {
+        return process.restart.isLoading();
     }
 
     @Override
@@ -356,6 +368,7 @@ public final class TrainingLoop implements Loop {
 
     @Override
     public void onBoard(Board board) {
+        process.restart.follow(board.isExcused());
         published.checkpoints.pin(board.pin());
         published.checkpoints.follow(board.jumps());
         if (machine.automatic() instanceof SettingsSchedule schedule) {

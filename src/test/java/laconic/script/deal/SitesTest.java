@@ -58,6 +58,16 @@ class SitesTest {
     }
 
     @Test
+    void aRunThatStopsSettlesNoSkippedNumberBeyondTheLastTrainedOne() {
+        loseSecondSite();
+        hands.get(0).leave();
+        talk(0);
+
+        // The sites take turns, so the first one's 101st batch has the number 200.
+        assertThat(hands.get(0).board().ledger().settled()).isEqualTo(201);
+    }
+
+    @Test
     void theModelLacksASiteUntilThatSiteHasBeenBackForAWhile() {
         loseSecondSite();
         talk(1);

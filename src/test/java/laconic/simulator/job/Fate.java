@@ -24,7 +24,9 @@ record Fate(Kind kind, int victim, double at, double outageSeconds) {
         /** The cluster removes a machine during an outage. That machine's messages then arrive again, until it starts anew. */
         REMOVAL,
         /** A machine is silent from shortly before the last step, and the cluster does not remove it. */
-        SILENCE
+        SILENCE,
+        /** No machine fails, but there are {@link ScriptKills}. */
+        RESTART
     }
 
     static final int NOTICE_SECONDS = 15;
@@ -44,7 +46,7 @@ record Fate(Kind kind, int victim, double at, double outageSeconds) {
             return "partition = [{ nodes = [worker-" + victim + "], " + times(random, at, true) + " }]";
         }
         Stream<String> crashes = switch (kind) {
-            case NOTHING, SILENCE -> Stream.empty();
+            case NOTHING, SILENCE, RESTART -> Stream.empty();
             case DEPARTURE ->
                 Stream.of("worker-" + victim + ", " + times(random, at + NOTICE_SECONDS, random.nextBoolean()));
             case STOP -> Stream.concat(first, others).map(node -> node + ", " + times(random, at + 6, true));

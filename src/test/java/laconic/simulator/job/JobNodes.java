@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -114,6 +115,7 @@ final class JobNodes {
         Node node = new EvaluatingNode(
                 rounds,
                 (request, held) -> new Evaluation(
+                        loop.loaded,
                         request.round(),
                         held == null
                                 ? StateVector.of(request.x()).copy()
@@ -179,10 +181,19 @@ final class JobNodes {
                 workersMin);
     }
 
-    private record Evaluation(long round, double[] model) implements AsyncEvaluator.Pending {
+    /** @param loaded completes when the script is there */
+    private record Evaluation(CompletableFuture<Void> loaded, long round, double[] model)
+            implements AsyncEvaluator.Pending {
         @Override
         public Message answer() {
-            return new Message.EvaluationResult(round, new Evaluator.Evaluation(0, 0, Double.NaN), new byte[0]);
+            return loaded.isDone()
+                    ? new Message.EvaluationResult(round, new Evaluator.Evaluation(0, 0, Double.NaN), new byte[0])
+                    : null;
+        }
+
+        @Override
+        public void whenDone(Runnable callback) {
+            loaded.thenRun(callback);
         }
 
         @Override

@@ -49,6 +49,9 @@ public final class MainJob {
     /** With equal steps, the most by which one worker has been ahead of another. */
     long lead;
 
+    /** Null for none. */
+    ScriptKills kills;
+
     long keptAtOnce = Long.MAX_VALUE;
     long now;
 
@@ -81,6 +84,13 @@ public final class MainJob {
 
     static MainJob withSilenceAtEnd(long seed, double seconds) {
         return new MainJob(seed, false, true, Fate.Kind.SILENCE, seconds);
+    }
+
+    static MainJob withRestart(long seed, boolean hasOwnData) {
+        MainJob job = new MainJob(seed, hasOwnData, true, Fate.Kind.RESTART, 0);
+        job.kills = new ScriptKills(seed, job.scripts);
+        job.scripts.linger = !hasOwnData;
+        return job;
     }
 
     private MainJob(long seed, boolean hasOwnData, boolean firstTrains, Fate.Kind kind, double outageSeconds) {
@@ -231,6 +241,9 @@ public final class MainJob {
             }
             long busyBefore = loop.busyUntil;
             loop.proceed();
+            if (kills != null) {
+                kills.follow(loop, loop.busyUntil != busyBefore, now);
+            }
             lead = Math.max(lead, scripts.reachedStep() - loop.position);
             // The worker's hand may last for some seconds.
             boolean isRemoved = fate.is(Fate.Kind.REMOVAL)

@@ -98,6 +98,7 @@ final class MainJobChecks {
         require(
                 missing <= reported || !told(RunEvent.SliceLost.class).isEmpty(),
                 missing + " steps are missing, and " + reported + " are reported");
+        require(missing == 0 || !fate.is(Fate.Kind.RESTART) || !job.hasReliableNetwork(), "a restart has cost steps");
         boolean isUndisturbed =
                 (fate.is(Fate.Kind.NOTHING) || fate.is(Fate.Kind.DEPARTURE)) && job.hasReliableNetwork();
         if (isUndisturbed || fate.is(Fate.Kind.NOTHING) || fate.is(Fate.Kind.SILENCE)) {

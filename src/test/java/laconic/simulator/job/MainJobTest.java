@@ -71,6 +71,26 @@ class MainJobTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"false, false", "false, true", "true, false", "true, true"})
+    void aScriptThatRestartsHoldsUpNobody(boolean hasOwnData, boolean gossips) {
+        for (int seed = 1; seed <= Seeds.of(hasOwnData || gossips ? 6 : 16); seed++) {
+            MainJob job = MainJob.withRestart(seed, hasOwnData);
+            assertThat((gossips ? job.withGossip() : job).violation())
+                    .as("seed %d: %s", seed, job)
+                    .isNull();
+        }
+    }
+
+    @Test
+    void thatHoldsWithEqualSteps() {
+        for (int seed = 1; seed <= Seeds.of(4); seed++) {
+            MainJob job = MainJob.withRestart(seed, false).withEqualSteps();
+            assertThat(job.violation()).as("seed %d: %s", seed, job).isNull();
+            assertThat(job.kills.hasKilled()).isTrue();
+        }
+    }
+
     @Test
     void aWorkerThatIsSilentAtTheVeryEndKeepsItsStepsAndGetsTheFinalModel() {
         for (int seed = 1; seed <= Seeds.of(10); seed++) {
@@ -108,6 +128,12 @@ class MainJobTest {
         assertThat(slow.violation()).isNull();
         assertThat(fast.violation()).isNull();
         assertThat(slow.scripts.boards).isLessThan(fast.scripts.boards / 2);
+    }
+
+    /** A slice moves just then, so a worker with unsent steps skips a round. */
+    @Test
+    void theLastMeetingWaitsForAWorkerThatHasSkippedARound() {
+        assertThat(new MainJob(101, false, false).violation()).isNull();
     }
 
     @Test

@@ -45,6 +45,9 @@ final class Scripts {
     MeasuredLinks links = MeasuredLinks.UNKNOWN;
     boolean hasEqualSteps;
 
+    /** Whether the scripts linger at the end of a loop. One that takes its batches by {@code next} cannot. */
+    boolean linger;
+
     /** Null with a server. */
     Mixing graph;
 

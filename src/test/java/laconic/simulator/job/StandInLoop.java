@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
@@ -45,6 +46,7 @@ import laconic.script.worker.CommonCheckpoint;
 import laconic.script.worker.Loop;
 import laconic.script.worker.LoopCheckpoints;
 import laconic.script.worker.Peers;
+import laconic.script.worker.Restart;
 
 /**
  * Stands in for a script with {@code pace="own"}: two loops over {@code run.steps}, with a meeting after each. Step k adds 1 to a coordinate
@@ -58,6 +60,9 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
     static final Timer TIMER = new Timer(Timer.Cause.CALL, -1);
 
     private static final int MEETINGS = 2;
+
+    /** As in {@code meetings.py}. */
+    private static final int SKIPPED_ROUNDS = 2;
 
     /** The script's state beside the model's checkpoint. */
     record Saved(long round, Ledger ledger) {}
@@ -90,11 +95,15 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
     double[] atMeeting;
     double[] finalModel;
     long lastState = -1;
+    long lastStep = -1;
 
+    /** Completes when a killed script is there again. */
+    CompletableFuture<Void> loaded = completedFuture(null);
+
+    private final Restart restart = new Restart();
     private final Scripts scripts;
     private final Supplier<Saved> stateFile;
     private final Consumer<Saved> saveState;
-    private final long process;
     private final Peers peers;
     private final double[] unsent;
     private final Deque<Long> travelling = new ArrayDeque<>();
@@ -102,6 +111,7 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
     private CompletableFuture<byte[]> gathered;
     private CompletableFuture<Void> reported = completedFuture(null);
     private CompletableFuture<Boolean> meanRequest = completedFuture(null);
+    private long process;
     private Hand hand;
     private Ranges model;
     private long asked;
@@ -112,6 +122,7 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
     private int reportedSteps;
     private int met;
     private boolean isAtMeeting;
+    private boolean isLingering;
     private boolean saves;
     private boolean hasStride;
 
@@ -139,6 +150,9 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
 
     /** Does what the script does at this time. */
     void proceed() {
+        if (restart.isLoading()) {
+            load();
+        }
         if (hand == null || hasExited || now < busyUntil || gathered != null && !gathered.isDone()) {
             return;
         }
@@ -164,6 +178,40 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
         }
     }
 
+    /** The script dies with its unsent steps, and its new process needs so long to load. */
+    void kill(long loadNanos) {
+        restart.begin();
+        loaded = new CompletableFuture<>();
+        busyUntil = now + loadNanos;
+        Arrays.fill(unsent, 0);
+        travelling.clear();
+        merged = 0;
+        taken = 0;
+        isLingering = false;
+        hasStride = false;
+        hand = new Hand(++process, Numbers.Lane.STEPS, ledgerAtMerge);
+    }
+
+    private void load() {
+        if (now >= busyUntil) {
+            position = scripts.reachedStep();
+            restart.end();
+            loaded.complete(null);
+        } else if (report != null && restart.isExcused().getNow(false)) {
+            report.complete(unsent.clone());
+        }
+    }
+
+    private long draw(long limit) {
+        long number = isLingering ? Hand.OVER : hand.draw(0, limit, scripts.linger);
+        if (number != Hand.OVER || !scripts.linger) {
+            return number;
+        }
+        number = hand.linger(0, limit, true, now);
+        isLingering = number == Hand.WAIT;
+        return number >= 0 ? hand.draw(0, limit, true) : number;
+    }
+
     private void tellSite() {
         if (scripts.sites != null) {
             boolean hasFinished = met + (isAtMeeting ? 1 : 0) == MEETINGS;
@@ -173,12 +221,13 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
 
     private boolean step() {
         long limit = (met + 1L) * scripts.steps / MEETINGS;
-        long number = scripts.hasEqualSteps ? drawEqual(limit) : hand.draw(0, limit);
+        long number = scripts.hasEqualSteps ? drawEqual(limit) : draw(limit);
         isAtMeeting = number == Hand.OVER;
         if (isAtMeeting) {
             hand.onEnded(limit, limit);
         } else if (number != Hand.WAIT) {
             hand.receive(number, now);
+            lastStep = number;
             position++;
             travelling.add(number);
             if (scripts.sites != null) {
@@ -218,7 +267,7 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
         if (Stream.of(new String(list, StandardCharsets.UTF_8).split("\\D+"))
                 .skip(1)
                 .mapToLong(Long::parseLong)
-                .allMatch(each -> each / 10 < round || each % 10 > met)) {
+                .allMatch(each -> each / 10 < round - SKIPPED_ROUNDS || each % 10 > met)) {
             isAtMeeting = false;
             if (++met == 1) {
                 metInRound = round;
@@ -242,7 +291,7 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
                     process, Numbers.Lane.STEPS, saved != null && saved.round == asked ? saved.ledger : Ledger.EMPTY);
             position = asked == 0 ? 0 : scripts.reachedStep();
             tellSite();
-        } else {
+        } else if (!restart.isLoading()) {
             double trained = reportedSteps * scripts.stepNanos[worker] / 1e9;
             settings.onRound(
                     worker, new RoundSettings.Times(round, reportedSteps, trained, 0, (now - reportedAt) / 1e9));
@@ -340,7 +389,7 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
 
     @Override
     public boolean skipsCheckpoint(long next) {
-        return scripts.sites != null && checkpoints.isPostponed(next) || checkpoints.isPinned();
+        return scripts.sites != null && checkpoints.isPostponed(next) || checkpoints.isPinned() || restart.isLoading();
     }
 
     @Override
@@ -369,7 +418,7 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
 
     @Override
     public Hands hands() {
-        return hand == null || hasExited ? null : this;
+        return hand == null || hasExited || restart.isLoading() ? null : this;
     }
 
     @Override
@@ -406,7 +455,7 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
     @Override
     public Note.Status status() {
         Tally tally = finalModel != null ? new Tally(scripts.steps, scripts.steps, 0, 1, false) : null;
-        return new Note.Status(checkpoints.newest().round(), 0, null, tally, null);
+        return new Note.Status(checkpoints.newest().round(), 0, null, tally, null, restart.isLoading());
     }
 
     @Override
@@ -436,6 +485,7 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
 
     @Override
     public void onBoard(Board board) {
+        restart.follow(board.isExcused());
         checkpoints.pin(board.pin());
         settings.follow(board.decision());
     }
@@ -475,13 +525,10 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
     @Override
     public void saveLastState(long rounds) {
         lastState = rounds;
-        saveState.accept(new Saved(
-                rounds,
-                new Ledger(
-                        scripts.steps,
-                        scripts.steps,
-                        0,
-                        SiteChecks.saved(hand.board().ledger()).sites())));
+        // A real script has waited for the dealer to settle the last steps.
+        Ledger known = SiteChecks.saved(hand.board().ledger());
+        long trained = known.trained() + Math.max(0, scripts.steps - known.settled());
+        saveState.accept(new Saved(rounds, new Ledger(scripts.steps, trained, 0, known.sites())));
     }
 
     @Override
@@ -514,7 +561,7 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
     @Override
     public CompletableFuture<ScriptExit> end(long rounds) {
         reported = hand == null || hand.isReported() ? completedFuture(null) : new CompletableFuture<>();
-        return reported.thenCompose(done -> abort(""));
+        return CompletableFuture.allOf(reported, loaded).thenCompose(done -> abort(""));
     }
 
     @Override
@@ -526,8 +573,9 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
 
     @Override
     public CompletableFuture<Report.ModelFile> export(LoopRequest.Export request, Ranges replica) {
-        return completedFuture(
-                round > 0 ? new Report.ModelFile(round, Chunks.of(List.of(JobNodes.file(model.whole())))) : null);
+        Report.ModelFile file =
+                round > 0 ? new Report.ModelFile(round, Chunks.of(List.of(JobNodes.file(model.whole())))) : null;
+        return loaded.thenApply(done -> file);
     }
 
     @Override

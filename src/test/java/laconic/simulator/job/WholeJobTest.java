@@ -71,6 +71,12 @@ class WholeJobTest {
         }
     }
 
+    /** One site leaves a moment before the other, and the run continues. The leader's disk is lost after the result. */
+    @Test
+    void aStopLosesNoBatchThatWasSkippedAheadOfTheScripts() {
+        assertThat(new WholeJob(244).violation()).isNull();
+    }
+
     @Test
     void replay() {
         WholeJob job = new WholeJob(Long.getLong("seed", 1));
