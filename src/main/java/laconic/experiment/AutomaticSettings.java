@@ -71,7 +71,7 @@ sealed interface AutomaticSettings {
                     ? method.with(AggregationConfig.KEY, AggregationConfig.Rule.SPLIT)
                     : method.with(MethodKeys.STEP, StepConfig.constant(rule.step()));
             // A lost worker must not shrink the others' steps.
-            Defaults keys = common(file, method, sent, 20)
+            Defaults keys = common(method, sent, 20)
                     .withSection(ExperimentKeys.PARTICIPATION, NONE.with(ParticipationConfig.LOST, Plan.Lost.LEAVE));
             ConfigObject own = file.withoutKey(ExperimentKeys.METHOD.name());
             return (slices == 0
@@ -91,7 +91,7 @@ sealed interface AutomaticSettings {
             method = splits ? method.with(AggregationConfig.KEY, AggregationConfig.Rule.SPLIT) : method;
             // In one JVM a checkpoint has the whole state of all peers. On a cluster each peer writes its model more
             // often.
-            return file.withFallback(common(file, method, sent, 200)
+            return file.withFallback(common(method, sent, 200)
                     .withSection(
                             ExperimentKeys.MEMBERSHIP,
                             NONE.with(ExperimentKeys.DIVIDED, CoordinatorNode.Divided.CONTINUE))
@@ -99,23 +99,13 @@ sealed interface AutomaticSettings {
         }
     }
 
-    private static Defaults common(ConfigObject file, Defaults method, Sent sent, long checkpointEvery) {
+    private static Defaults common(Defaults method, Sent sent, long checkpointEvery) {
         return sent.addTo(NONE)
                 .withSection(ExperimentKeys.METHOD, method)
                 .withSection(
                         ExperimentKeys.LOCAL,
                         NONE.with(LocalConfig.STEPS, LocalConfig.AUTO).with(LocalConfig.DELAY, LocalConfig.AUTO))
-                .withSection(ExperimentKeys.EVALUATE, NONE.with(ExperimentKeys.EVERY, evaluateEvery(file)))
                 .withSection(ExperimentKeys.DURABILITY, NONE.with(ExperimentKeys.DURABILITY_EVERY, checkpointEvery));
-    }
-
-    /** Evaluations are rare because they stall the short rounds. But only an evaluated model can be kept. */
-    private static long evaluateEvery(ConfigObject file) {
-        long rare = 500;
-        long kept = file.get(ExperimentKeys.KEEP.name()) instanceof ConfigObject keep
-                ? WorkerRange.number(keep, KeepConfig.EVERY, rare)
-                : rare;
-        return kept % rare == 0 ? rare : kept;
     }
 
     private static Defaults signs() {

@@ -16,6 +16,7 @@ import laconic.method.ServerMethod;
 import laconic.node.Durable;
 import laconic.node.ModelRetention;
 import laconic.node.Stop;
+import laconic.node.evaluation.Cadence;
 import laconic.node.gossip.CoordinatorNode;
 import laconic.node.slice.SliceLayout;
 import laconic.process.Script;
@@ -432,9 +433,13 @@ public final class Experiment {
         return settings.get(ExperimentKeys.PRECISION).get(ExperimentKeys.WIRE);
     }
 
-    /** Rounds between evaluations. */
+    public Cadence cadence() {
+        return EvaluateConfig.of(settings);
+    }
+
+    /** Rounds between regular evaluations. */
     public long evaluateEvery() {
-        return settings.get(ExperimentKeys.EVALUATE).get(ExperimentKeys.EVERY);
+        return cadence().every();
     }
 
     public Stop stop() {

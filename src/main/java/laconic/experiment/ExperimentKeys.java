@@ -116,9 +116,9 @@ public final class ExperimentKeys {
 
     static final Key<Long> EVERY = Key.of(
             "every",
-            Kind.whole(1, Long.MAX_VALUE),
+            LocalConfig.orAuto(Kind.whole(1, Long.MAX_VALUE)),
             1L,
-            "rounds between evaluations; for a script by default 50, and 500 with the automatic settings");
+            "rounds between evaluations; auto, a script's default, gives a curve of up to 100 points");
     public static final Key<Boolean> SEND_MODEL = Key.optional(
             "send-model",
             Kind.flag(),

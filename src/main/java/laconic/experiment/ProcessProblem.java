@@ -126,9 +126,6 @@ public final class ProcessProblem {
             "script = train.py",
             ProcessProblem::make);
 
-    /** The default rounds between evaluations. An evaluation costs as much as many steps. */
-    private static final long EVALUATE_EVERY = 50;
-
     /** A healthy training loop may upload a model, or wait for its data. */
     private static final Duration LOOP_TIMEOUT = Duration.ofMinutes(30);
 
@@ -392,7 +389,7 @@ public final class ProcessProblem {
     static Settings withScriptDefaults(Settings experiment) {
         Settings evaluate = experiment.get(ExperimentKeys.EVALUATE);
         if (!evaluate.given(ExperimentKeys.EVERY)) {
-            evaluate = evaluate.with(ExperimentKeys.EVERY, EVALUATE_EVERY, null);
+            evaluate = evaluate.with(ExperimentKeys.EVERY, LocalConfig.AUTO, null);
         }
         Part<MethodMaker> method = experiment.get(ExperimentKeys.METHOD);
         Settings how = method.settings();

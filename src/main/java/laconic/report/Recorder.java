@@ -127,7 +127,7 @@ public final class Recorder implements Consumer<Report> {
     }
 
     private static long due(Trial trial, long round) {
-        return round < 0 ? -1 : round - round % trial.experiment().evaluateEvery();
+        return round < 0 ? -1 : trial.experiment().cadence().lastIncluded(round);
     }
 
     private static Recorder resume(Path directory, Trial trial, long round, long newest) throws IOException {
@@ -138,8 +138,8 @@ public final class Recorder implements Consumer<Report> {
             RoundsCsv.forEach(file, models::updateBest); // The models of dropped rows are still on disk.
         }
         RoundsCsv rounds = RoundsCsv.continueAfter(file, newest);
-        long due = due(trial, round);
-        if (rounds.lastRound() != due && rounds.lastRound() != newest) {
+        long due = round < 0 ? -1 : trial.experiment().cadence().lastRequired(round);
+        if (rounds.lastRound() < due && rounds.lastRound() != newest) {
             throw new InvalidRunException(file + " has no row of round " + due + ", after which the run is to go on");
         }
         Recorder recorder = new Recorder(directory, trial, rounds, models);

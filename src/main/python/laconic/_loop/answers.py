@@ -42,6 +42,7 @@ class Answers:
             "float64": trained.has_float64,
             **_device.describe([*trained.devices(), torch.device("cpu")][0]),
             "ends": ends,
+            "evaluates": self._parts.common.can_evaluate,
             "side": script.channel.is_child,
             "deals": self._parts.pace is not None,
             **({} if closure_rate is None else {"closure_rate": closure_rate}),

@@ -53,6 +53,7 @@ class CommonModel:
         """site: gives this site's name. final_weights: may replace the common weights at the end, as an EMA does."""
         self._connection, self._rounds, self._exchange = connection, rounds, exchange
         self._model, self._buffers, self._late, self._evaluate = model, buffers, late, evaluate
+        self.can_evaluate = evaluate is not None
         self.evaluating = False
         self._site, self._final_weights = site, final_weights
         self._final: tuple[list[torch.Tensor], Request] | None = None

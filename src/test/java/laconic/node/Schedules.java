@@ -1,5 +1,6 @@
 package laconic.node;
 
+import laconic.node.evaluation.Cadence;
 import laconic.node.evaluation.RemoteEvaluation;
 import laconic.node.evaluation.Schedule;
 
@@ -11,7 +12,13 @@ public final class Schedules {
     public static Schedule of(
             Evaluator evaluator, long evaluateEvery, double optimum, Stop stop, Durable.Policy durability) {
         return new Schedule(
-                evaluator, evaluateEvery, optimum, stop, durability, ModelRetention.NOTHING, RemoteEvaluation.SENDING);
+                evaluator,
+                Cadence.every(evaluateEvery),
+                optimum,
+                stop,
+                durability,
+                ModelRetention.NOTHING,
+                RemoteEvaluation.SENDING);
     }
 
     /** A schedule without checkpoints. */

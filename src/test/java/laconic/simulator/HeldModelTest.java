@@ -103,7 +103,7 @@ class HeldModelTest {
                 new RemoteEvaluation(false, RemoteEvaluation.Files.KEPT, false, InMemory::new, () -> false, false);
         Schedule schedule = new Schedule(
                 null,
-                experiment.evaluateEvery(),
+                experiment.cadence(),
                 trial.optimum(),
                 experiment.stop(),
                 withTimeout.withCheckpoints().durability(),

@@ -247,7 +247,7 @@ class LoopReturnTest {
                     plan,
                     slice -> plan,
                     usual.participation(),
-                    usual.evaluateEvery(),
+                    usual.cadence(),
                     usual.rounds(),
                     intervals[number],
                     true,

@@ -215,7 +215,7 @@ final class NodeBuilder {
                 plan(),
                 slice -> plan(new SeededRandomness(SeededRandomness.mix(experiment.seed()) + slice, n)),
                 experiment.participation().of(n, trial.randomness()),
-                experiment.evaluateEvery(),
+                experiment.cadence(),
                 experiment.stop().rounds(),
                 experiment.durability(Durable.Mode.RELAXED).every(),
                 !trial.workersHoldSlices(),
@@ -234,7 +234,7 @@ final class NodeBuilder {
     private Schedule schedule() {
         return new Schedule(
                 evaluator(),
-                experiment.evaluateEvery(),
+                experiment.cadence(),
                 trial.optimum(),
                 experiment.stop(),
                 trial.durability(),

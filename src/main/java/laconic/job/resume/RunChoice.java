@@ -11,6 +11,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import laconic.experiment.AggregationConfig;
 import laconic.experiment.BadInputException;
+import laconic.experiment.EvaluateConfig;
 import laconic.experiment.Experiment;
 import laconic.job.setup.JoinTraining;
 import laconic.job.training.ClusterRun;
@@ -194,13 +195,22 @@ public record RunChoice(WorkerFolders folders, Path runs, Path out, boolean anew
                     || asked.experiment().hadFixedSettings();
             Experiment former = wasFixed ? asked.options(List.of()).ifServed() : null;
             // Up to release 6ea7c4b2, --gossip meant Choco-SGD as published.
-            String typed = portable(asked.read());
-            boolean wasPlain = asked.read().gossips() && stored.equals(typed.replace(AggregationConfig.SPLIT_LINE, ""));
+            boolean wasPlain = asked.read().gossips()
+                    && storedForms(asked.read())
+                            .anyMatch(typed -> stored.equals(typed.replace(AggregationConfig.SPLIT_LINE, "")));
             return directory.command().members().equals(asked.members().toString())
-                    && (stored.equals(typed) || wasPlain || former != null && stored.equals(portable(former)));
+                    && (wasPlain
+                            || Stream.concat(Stream.of(asked.read()), Stream.ofNullable(former))
+                                    .flatMap(RunChoice::storedForms)
+                                    .anyMatch(stored::equals));
         } catch (BadInputException e) {
             return false;
         }
+    }
+
+    /** The texts under which this release and earlier ones store an experiment. */
+    static Stream<String> storedForms(Experiment experiment) {
+        return Stream.of(experiment, EvaluateConfig.regular(experiment)).map(RunChoice::portable);
     }
 
     /** The experiment's text, wherever its script is. */

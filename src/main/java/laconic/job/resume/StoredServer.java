@@ -112,7 +112,9 @@ public record StoredServer(String members, String command, List<String> former, 
     public boolean isOf(JoinSetup setup) {
         return members.equals(setup.asked().members().toString())
                 && (setup.asked().allowDifferent()
-                        || settings(command).equals(settings(RunChoice.portable(setup.experiment()))));
+                        || RunChoice.storedForms(setup.experiment())
+                                .map(StoredServer::settings)
+                                .anyMatch(settings(command)::equals));
     }
 
     /** The text is read again, so that keys which a later release has added make no difference. */

@@ -33,7 +33,10 @@ public final class Hub {
     private final Supplier<List<Report.Absent>> absent;
     private final StopCheck stopCheck;
     private final Checkpointer checkpointer;
+    private final EvaluationBudget budget = new EvaluationBudget();
     private long evaluated = -1;
+    /** The last round whose optional evaluation has failed. */
+    private long skipped = -1;
     /** The round of the newest model file that all scripts can end with, bit for bit. */
     private long fetched = -1;
 
@@ -69,7 +72,7 @@ public final class Hub {
 
     public void save(StateWriter out) {
         // A run that goes on drops a last row outside the schedule. It needs that row again if its scripts end at once.
-        boolean isDropped = finished && cause.isByLeaving() && evaluated % schedule.evaluateEvery() != 0;
+        boolean isDropped = finished && cause.isByLeaving() && !schedule.cadence().includes(evaluated);
         out.number(isDropped ? -1 : evaluated);
     }
 
@@ -92,10 +95,16 @@ public final class Hub {
         return evaluation != null;
     }
 
-    /** The next round count at which the run pauses for an evaluation. */
+    /** The next round count at which the run pauses, perhaps for an evaluation. */
     public long nextEvaluation(long rounds) {
-        long every = schedule.evaluateEvery();
-        return Math.min((rounds / every + 1) * every, schedule.stop().rounds());
+        return Math.min(schedule.cadence().nextPause(rounds), schedule.stop().rounds());
+    }
+
+    private boolean isScheduled(long rounds, Outbox out) {
+        Cadence cadence = schedule.cadence();
+        return cadence.isOptional(rounds)
+                ? rounds != skipped && budget.allows(rounds, out.nanos())
+                : cadence.requires(rounds);
     }
 
     /**
@@ -129,7 +138,7 @@ public final class Hub {
      * so a late result cannot be mistaken for that of a paused run in the same round.
      */
     public void evaluateConcurrently(long rounds, Row counts, BitSet available, Outbox out) {
-        if (schedule.evaluator() == null && evaluation == null) {
+        if (schedule.evaluator() == null && evaluation == null && isScheduled(rounds, out)) {
             requestEvaluation(~rounds, stamped(rounds, counts, out), available, out);
         }
     }
@@ -186,8 +195,7 @@ public final class Hub {
             return false;
         }
         boolean lacksFile = fetched != rounds && schedule.remote().files() != RemoteEvaluation.Files.ATTACHED;
-        boolean due =
-                evaluated != rounds ? rounds % schedule.evaluateEvery() == 0 || met != null : met != null && lacksFile;
+        boolean due = evaluated != rounds ? met != null || isScheduled(rounds, out) : met != null && lacksFile;
         if (schedule.evaluator() == null && due) {
             requestEvaluation(rounds, stamped(rounds, counts, out), available, out);
             return false;
@@ -216,6 +224,9 @@ public final class Hub {
      */
     public boolean onAnswer(int node, Message answer, BitSet available, Outbox out) {
         if (answer instanceof Message.EvaluationFailure failure && isOpen(failure.round())) {
+            if (isOptional()) {
+                return skip(failure.round(), out);
+            }
             long round = evaluation.counts.round();
             out.report(new Report.Incident(Report.Incident.Kind.DECLINED, node, round, failure.why()));
             if (!evaluation.refused(node, available, out)) {
@@ -241,7 +252,22 @@ public final class Hub {
         return evaluation != null && evaluation.matches(number);
     }
 
+    private boolean isOptional() {
+        return !isFinal && schedule.cadence().isOptional(evaluation.counts.round());
+    }
+
+    /** A point of the curve must not end a run, which may recover from a bad batch or a failed script. Returns as {@link #onAnswer}. */
+    private boolean skip(long number, Outbox out) {
+        skipped = evaluation.counts.round();
+        budget.onEvaluation(out.nanos() - evaluation.counts.nanos(), true);
+        evaluation = null;
+        return number >= 0;
+    }
+
     private boolean onResult(int node, Message.EvaluationResult result, Outbox out) {
+        if (isOptional() && result.at().hasDiverged()) {
+            return skip(result.round(), out);
+        }
         Row row = row(result.at(), evaluation.counts);
         boolean met = seemsMet(result.at(), row, out);
         if (result.round() < 0 && met) {
@@ -267,6 +293,7 @@ public final class Hub {
     /** Reports an evaluation. A round that is evaluated again, for its file alone, gets no second row. */
     private boolean complete(Message.EvaluationResult result, Chunks file, Outbox out) {
         Row row = evaluation.counts;
+        budget.onEvaluation(out.nanos() - row.nanos(), isOptional());
         evaluation = null;
         if (schedule.remote().files() == RemoteEvaluation.Files.KEPT && row.count(Column.WIRE_BYTES) >= 0) {
             row.add(Column.WIRE_BYTES, out.wireBytes() - wireBytes); // This counts the model file, too.

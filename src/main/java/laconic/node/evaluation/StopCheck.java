@@ -12,12 +12,14 @@ import laconic.node.Stop;
 final class StopCheck {
 
     private final Stop stop;
+    private final Cadence cadence;
     private BestRow stopping;
     private BestRow retaining;
     private List<Row> earlierRows = List.of();
 
     StopCheck(Schedule schedule) {
         stop = schedule.stop();
+        cadence = schedule.cadence();
         stopping = BestRow.by(stop.measure());
         retaining = BestRow.by(schedule.retention().best());
     }
@@ -34,8 +36,12 @@ final class StopCheck {
     }
 
     void count(Row row) {
-        stopping = stopping.after(row);
+        stopping = stoppingAfter(row);
         retaining = retaining.after(row);
+    }
+
+    private BestRow stoppingAfter(Row row) {
+        return cadence.isOptional(row.round()) ? stopping : stopping.after(row);
     }
 
     /** The criterion that is met, or null. */
@@ -45,11 +51,12 @@ final class StopCheck {
 
     /** Whether a criterion would be met if this row were counted. */
     boolean wouldStop(Row row, long nanos) {
-        return met(row.round(), row.gap(), row, nanos, stopping.after(row)) != null;
+        return met(row.round(), row.gap(), row, nanos, stoppingAfter(row)) != null;
     }
 
     private String met(long rounds, double gap, Row counts, long nanos, BestRow best) {
-        String met = stop.metCriterion(rounds, gap, counts.upBits(), counts.downBits(), counts.gossipBits(), nanos);
+        double known = cadence.isOptional(rounds) ? Double.NaN : gap;
+        String met = stop.metCriterion(rounds, known, counts.upBits(), counts.downBits(), counts.gossipBits(), nanos);
         return met == null ? stop.metCriterion(best) : met;
     }
 

@@ -55,7 +55,7 @@ final class SliceServer extends ForwardingOutbox {
         RoundPolicy policy = new SliceBarrier(new Barrier(setup.participation(), plan.n()), setup, this);
         Schedule schedule = new Schedule(
                 null,
-                setup.evaluateEvery(),
+                setup.cadence().atEachPause(),
                 Double.NaN,
                 Stop.after(setup.rounds()),
                 Durable.Policy.NONE,

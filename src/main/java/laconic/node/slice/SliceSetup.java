@@ -2,6 +2,7 @@ package laconic.node.slice;
 
 import java.util.function.IntFunction;
 import laconic.node.Plan;
+import laconic.node.evaluation.Cadence;
 import laconic.node.server.Participation;
 
 /**
@@ -20,7 +21,7 @@ public record SliceSetup(
         Plan plan,
         IntFunction<Plan> plans,
         Participation participation,
-        long evaluateEvery,
+        Cadence cadence,
         long rounds,
         long checkpointEvery,
         boolean sendsModel,

@@ -27,6 +27,7 @@ import laconic.node.Plan;
 import laconic.node.RetryBounds;
 import laconic.node.Stop;
 import laconic.node.WorkerDisk;
+import laconic.node.evaluation.Cadence;
 import laconic.node.evaluation.EvaluatingNode;
 import laconic.node.evaluation.RemoteEvaluation;
 import laconic.node.evaluation.Schedule;
@@ -100,7 +101,7 @@ final class MachinesJob {
                 plan,
                 slice -> plan,
                 experiment.participation().of(machines, plan.randomness()),
-                never,
+                Cadence.every(never),
                 never,
                 never,
                 false,
@@ -146,7 +147,7 @@ final class MachinesJob {
     Node hub() {
         Schedule schedule = new Schedule(
                 null,
-                Stop.DEFAULT_ROUND_LIMIT,
+                Cadence.every(Stop.DEFAULT_ROUND_LIMIT),
                 Double.NaN,
                 Stop.after(Stop.DEFAULT_ROUND_LIMIT),
                 new Durable.Policy(Durable.Mode.NONE, 1),

@@ -23,6 +23,7 @@ import laconic.script.vector.StoredVector;
  * @param start x⁰; null except for the first process of a JVM
  * @param loop whether the script has its own training loop. Its replies then depend on its state, and it evaluates the model itself
  * @param ends whether that loop ends by itself, as after some epochs
+ * @param evaluates false for a loop without a function {@code evaluate}
  * @param countsBatches whether that loop's rounds count batches, not optimizer steps. It gets automatic settings only if it asks for them
  * @param ownPace whether that loop has {@code pace="own"}, and other workers beside it
  * @param ownData whether that loop has {@code data="own"}
@@ -45,6 +46,7 @@ public record ModelDescription(
         StoredVector start,
         boolean loop,
         boolean ends,
+        boolean evaluates,
         boolean countsBatches,
         boolean ownPace,
         boolean ownData,
@@ -119,6 +121,7 @@ public record ModelDescription(
                 start,
                 begun.path("loop").asBoolean(),
                 begun.path("ends").asBoolean(),
+                begun.path("evaluates").asBoolean(true),
                 begun.path("batches").asBoolean(),
                 begun.path("deals").asBoolean(),
                 begun.path("own_data").asBoolean(),

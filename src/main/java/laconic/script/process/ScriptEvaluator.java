@@ -127,7 +127,10 @@ public final class ScriptEvaluator {
     }
 
     private CompletableFuture<Message> result(long round, Requester asker) {
-        CompletableFuture<Map<String, Double>> train = asker.ask(request(ScriptRequest.Evaluate.Part.TRAIN));
+        // A loop answers only between two steps, so the rounds would wait for its empty answer.
+        CompletableFuture<Map<String, Double>> train = model.evaluates() || round == 0
+                ? asker.ask(request(ScriptRequest.Evaluate.Part.TRAIN))
+                : CompletableFuture.completedFuture(Map.of());
         CompletableFuture<Map<String, Double>> test =
                 model.test() == 0 ? train : asker.ask(request(ScriptRequest.Evaluate.Part.TEST));
         CompletableFuture<Map<String, Double>> own = evaluatePeers();

@@ -8,7 +8,7 @@
  * <pre>
  * begin {protocol, seed, workers, split, steps, vectors, alpha}
  *                               → {dimension, layers: [{name, shape}], rows, test, state, digest, software, memory, loop,
- *                                  ends, range, loop_protocol, float64, device, device_id}
+ *                                  ends, evaluates, range, loop_protocol, float64, device, device_id}
  * share {threads}               → {}; limits the process's compute threads
  * gradient {worker, round}      → {loss, rows}; the result is the gradient at x
  * steps {worker, round, count}  → {loss, rows, …}; the result is x − x′, where count steps lead from x to x′

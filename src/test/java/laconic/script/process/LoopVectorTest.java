@@ -228,7 +228,7 @@ class LoopVectorTest {
                     usual.plan(),
                     usual.plans(),
                     usual.participation(),
-                    usual.evaluateEvery(),
+                    usual.cadence(),
                     usual.rounds(),
                     usual.checkpointEvery(),
                     usual.sendsModel(),

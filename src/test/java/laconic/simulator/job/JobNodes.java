@@ -36,6 +36,7 @@ import laconic.node.RetryBounds;
 import laconic.node.Stop;
 import laconic.node.WorkerDisk;
 import laconic.node.evaluation.AsyncEvaluator;
+import laconic.node.evaluation.Cadence;
 import laconic.node.evaluation.EvaluatingNode;
 import laconic.node.evaluation.RemoteEvaluation;
 import laconic.node.evaluation.Schedule;
@@ -92,7 +93,7 @@ final class JobNodes {
     LoopHub hub(long process, Supplier<Chunks.Spool> spools) {
         Schedule schedule = new Schedule(
                 null,
-                Stop.DEFAULT_ROUND_LIMIT,
+                Cadence.every(Stop.DEFAULT_ROUND_LIMIT),
                 Double.NaN,
                 Stop.after(Stop.DEFAULT_ROUND_LIMIT),
                 new Durable.Policy(Durable.Mode.STRICT, 20),
@@ -173,7 +174,7 @@ final class JobNodes {
                 plan,
                 slice -> plan,
                 experiment.participation().of(n, plan.randomness()),
-                Stop.DEFAULT_ROUND_LIMIT,
+                Cadence.every(Stop.DEFAULT_ROUND_LIMIT),
                 Stop.DEFAULT_ROUND_LIMIT,
                 checkpointEvery,
                 false,
