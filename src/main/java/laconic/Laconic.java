@@ -121,8 +121,8 @@ public final class Laconic {
      */
     public Result run() throws InterruptedException {
         experiment.checkActors();
-        InjectedFaults injectedFaults = new InjectedFaults(experiment.faults(), experiment.seed());
-        return run((trial, reports) -> EmbeddedRun.run(trial.n(), trial, List.of(), reports, null, injectedFaults));
+        return run((trial, reports) ->
+                EmbeddedRun.run(trial.n(), trial, List.of(), reports, null, InjectedFaults.unreported(trial)));
     }
 
     /**

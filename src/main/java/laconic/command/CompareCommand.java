@@ -13,6 +13,7 @@ import laconic.process.ExitCodes;
 import laconic.report.JsonLine;
 import laconic.report.directory.Run;
 import laconic.report.directory.RunDirectory;
+import laconic.report.directory.ValidationCurve;
 import laconic.report.page.Comparison;
 import laconic.report.terminal.ProgressLine;
 import laconic.research.figures.PaperTable;
@@ -50,9 +51,8 @@ final class CompareCommand extends JsonCommand {
                 directories.stream().filter(RunDirectory::isUnfinished).toList();
         boolean others = unfinished.size() < directories.size();
         if (others && !unfinished.isEmpty()) {
-            ProgressLine.notices(false, err())
-                    .accept("warning: not ended, and left out: "
-                            + unfinished.stream().map(Path::toString).collect(Collectors.joining(", ")));
+            warn("not ended, and left out: "
+                    + unfinished.stream().map(Path::toString).collect(Collectors.joining(", ")));
         }
         for (Path directory : directories.stream()
                 .filter(each -> !others || !unfinished.contains(each))
@@ -60,7 +60,7 @@ final class CompareCommand extends JsonCommand {
             runs.putAll(
                     SweepFile.isIn(directory)
                             ? SweepFile.read(directory).runs(directory)
-                            : Map.of(directory, RunDirectory.read(directory)));
+                            : Map.of(directory, ValidationCurve.addTo(RunDirectory.read(directory), directory)));
         }
         List<Run> all = List.copyOf(runs.values());
         String caption;
@@ -85,6 +85,10 @@ final class CompareCommand extends JsonCommand {
         return ExitCodes.DONE;
     }
 
+    private void warn(String sentence) {
+        ProgressLine.notices(false, err()).accept("warning: " + sentence);
+    }
+
     /** Returns the figure's caption. */
     private String write(List<Run> runs) throws IOException {
         if (figure.asked()) {
@@ -92,12 +96,13 @@ final class CompareCommand extends JsonCommand {
                 throw new BadInputException(
                         "--figure needs --out FILE, whose name ends in .pdf, .svg, .tex or .csv, such as --out figure.pdf");
             }
-            return figure.write(runs, page);
+            return figure.write(runs, page, this::warn);
         }
         if (page.toString().endsWith(".tex")) {
             Files.writeString(page, PaperTable.of(runs, figure.legend()));
         } else {
             Comparison.write(runs, page);
+            Comparison.remarksOnCurves(runs).forEach(this::warn);
         }
         return "";
     }

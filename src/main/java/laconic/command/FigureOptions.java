@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import laconic.experiment.BadInputException;
@@ -29,7 +30,7 @@ final class FigureOptions {
             names = "--figure",
             paramLabel = "Y:X",
             description =
-                    "Draws one quantity against another, such as gap:total-bits, loss:rounds or gap:bits-per-worker.")
+                    "Draws one quantity against another, such as loss:bytes, gap:total-bits, loss:rounds or gap:bits-per-worker.")
     private String axes;
 
     @Option(
@@ -75,8 +76,12 @@ final class FigureOptions {
         return new Legend(legend.stream().map(Legend.Entry::parse).toList());
     }
 
-    /** Writes the figure in the format of the file's extension, by default gap or loss against bits. Returns the caption, or empty. */
-    String write(List<Run> runs, Path file) throws IOException {
+    /**
+     * Writes the figure in the format of the file's extension, by default gap or loss against bits. Returns the caption, or empty.
+     *
+     * @param remarks gets a sentence on each curve that may mislead
+     */
+    String write(List<Run> runs, Path file, Consumer<String> remarks) throws IOException {
         if (!FigureFile.supports(file)) {
             throw new BadInputException(
                     "--out " + file + " is no name of a figure: it must end in .pdf, .svg, .tex or .csv");
@@ -92,6 +97,7 @@ final class FigureOptions {
         FigureFile figure = new FigureFile(both[0], both[1], band, labels, wide, high, length("--font-size", letters));
         try {
             figure.write(runs, file);
+            figure.remarks(runs).forEach(remarks);
             return figure.caption(runs);
         } catch (IllegalArgumentException e) {
             throw new BadInputException("--figure " + axes + ": " + e.getMessage(), e);

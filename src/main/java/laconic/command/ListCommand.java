@@ -12,6 +12,7 @@ import laconic.experiment.BadInputException;
 import laconic.experiment.Catalogue;
 import laconic.experiment.Entry;
 import laconic.experiment.Key;
+import laconic.experiment.Preset;
 import laconic.process.ExitCodes;
 import laconic.report.JsonLine;
 import laconic.research.claims.Claim;
@@ -30,12 +31,13 @@ final class ListCommand extends JsonCommand {
             paramLabel = "SECTION",
             description =
                     "methods, presets, compressors, topologies, weights, problems, schedules, experiments or claims; by "
-                            + "default all.")
+                            + "default all. A preset's name after presets prints only that preset.")
     private List<String> names = new ArrayList<>();
 
     @Override
     public Integer call() {
         PrintWriter out = out();
+        List<String> presets = takePresets();
         List<Catalogue.Section> sections = names.isEmpty()
                 ? List.of(Catalogue.Section.values())
                 : names.stream()
@@ -43,18 +45,35 @@ final class ListCommand extends JsonCommand {
                         .map(ListCommand::section)
                         .toList();
         for (Catalogue.Section section : sections) {
+            List<? extends Entry<?>> entries = Catalogue.entries(section).stream()
+                    .filter(entry ->
+                            section != Catalogue.Section.PRESETS || presets.isEmpty() || presets.contains(entry.name()))
+                    .toList();
             if (json) {
-                for (Entry<?> entry : Catalogue.entries(section)) {
+                for (Entry<?> entry : entries) {
                     out.println(JsonLine.of(object(section, entry)));
                 }
             } else {
-                out.print(text(section));
+                out.print(text(section, entries));
             }
         }
         if (names.isEmpty() || names.contains(CLAIMS)) {
             claims(out);
         }
         return ExitCodes.DONE;
+    }
+
+    /** Removes the presets' names from the arguments, and returns them. */
+    private List<String> takePresets() {
+        if (!names.contains(name(Catalogue.Section.PRESETS))) {
+            return List.of();
+        }
+        List<String> presets = names.stream()
+                .flatMap(name -> Preset.named(name).stream())
+                .map(Preset::name)
+                .toList();
+        names.removeIf(name -> Preset.named(name).isPresent());
+        return presets;
     }
 
     private void claims(PrintWriter out) {
@@ -110,8 +129,7 @@ final class ListCommand extends JsonCommand {
         return object;
     }
 
-    private static String text(Catalogue.Section section) {
-        List<? extends Entry<?>> entries = Catalogue.entries(section);
+    private static String text(Catalogue.Section section, List<? extends Entry<?>> entries) {
         int width =
                 entries.stream().mapToInt(entry -> entry.name().length()).max().orElse(0);
         String indent = " ".repeat(width + 4);

@@ -90,19 +90,22 @@ final class RunCommand extends Subcommand {
         }
         experiment = participation.applyTo(gossip.applyTo(method.applyTo(experiment)));
         experiment = faults.addTo(experiment, () -> experiment.read().workers());
-        if (faults.isGiven()) { // With fixed settings nobody would take over a lost worker's batches.
+        experiment.chooseRuleByPace(List.of());
+        String[] ofScript = arguments.isEmpty()
+                ? new String[0]
+                : new String[] {
+                    ExperimentOptions.scriptArguments(
+                            arguments.subList(arguments.get(0).equals("--") ? 1 : 0, arguments.size()))
+                };
+        Experiment ifServed = faults.isGiven() ? experiment.ifServed(ofScript) : null;
+        if (faults.isGiven()) { // As under join. With fixed settings nobody would take over a lost worker's batches.
             experiment.chooseAutomatic();
         }
-        experiment.chooseRuleByPace(List.of());
-        Experiment checked = experiment.readForActors();
-        if (!arguments.isEmpty()) {
-            if (!checked.hasScript()) {
-                throw new BadInputException("'" + arguments.get(0)
-                        + "' is one argument too many: this experiment has no script to take it");
-            }
-            List<String> given = arguments.subList(arguments.get(0).equals("--") ? 1 : 0, arguments.size());
-            checked = experiment.readForActors(ExperimentOptions.scriptArguments(given));
+        if (!arguments.isEmpty() && !experiment.readForActors().hasScript()) {
+            throw new BadInputException(
+                    "'" + arguments.get(0) + "' is one argument too many: this experiment has no script to take it");
         }
+        Experiment checked = experiment.readForActors(ofScript);
         HostPort address = metrics.freeAddress();
         try (LocalMetrics served = address == null ? null : new LocalMetrics(address)) {
             LocalTraining training = new LocalTraining(checked, output.folder(checked.name()), console(output));
@@ -110,6 +113,7 @@ final class RunCommand extends Subcommand {
                 ProgressLine.notices(output.quiet(), err()).accept(MetricsOption.sentence(address));
                 training.watchWith(served::follow);
             }
+            training.useIfServed(ifServed);
             return LocalCode.run(
                     checked,
                     training::hasResult,

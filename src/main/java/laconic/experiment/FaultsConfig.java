@@ -13,12 +13,13 @@ import laconic.node.event.Fault;
 
 /**
  * The experiment's section {@code faults}: the message faults, crashes, partitions, pauses and spoiled updates to inject, in the simulator or on actors.
- * Times count from the run's start.
+ * Times count from the run's start, or from its first step.
  *
  * @param odds the fault probabilities of each message
  * @param queue messages that a link holds at most, further ones are lost; 0 for no limit
  * @param disk the server's disk
  * @param untilNanos when all message faults except partitions end; {@link Long#MAX_VALUE} for never
+ * @param fromFirstStep whether the times count from the moment at which all workers have begun their first step
  */
 public record FaultsConfig(
         Odds odds,
@@ -30,9 +31,10 @@ public record FaultsConfig(
         List<Limit> limits,
         Disk disk,
         long untilNanos,
-        List<Spoil> spoils) {
+        List<Spoil> spoils,
+        boolean fromFirstStep) {
 
-    /** Without spoiled updates. */
+    /** Without spoiled updates, and timed from the run's start. */
     public FaultsConfig(
             Odds odds,
             int queue,
@@ -43,7 +45,7 @@ public record FaultsConfig(
             List<Limit> limits,
             Disk disk,
             long untilNanos) {
-        this(odds, queue, crashes, partitions, pauses, slow, limits, disk, untilNanos, List.of());
+        this(odds, queue, crashes, partitions, pauses, slow, limits, disk, untilNanos, List.of(), false);
     }
 
     /** No faults. */
@@ -52,6 +54,11 @@ public record FaultsConfig(
 
     /** The worker number that stands for the server. */
     public static final int SERVER = -1;
+
+    private enum Origin {
+        START,
+        FIRST_STEP
+    }
 
     /** Which messages a partition loses, or a limit slows down: both ways, those from its workers, or those to them. */
     public enum Way {
@@ -107,6 +114,23 @@ public record FaultsConfig(
         /** In both directions. */
         public Limit(List<Integer> workers, double bitsPerSecond, long atNanos, long backNanos) {
             this(workers, bitsPerSecond, atNanos, backNanos, Way.BOTH);
+        }
+
+        private Fault fault() {
+            return new Fault(Fault.Kind.BANDWIDTH, workers, atNanos, backNanos);
+        }
+
+        private String text() {
+            String direction = switch (way) {
+                case BOTH -> " each way";
+                case OUT -> " out";
+                case IN -> " in";
+            };
+            return bitsPerSecond == Double.POSITIVE_INFINITY
+                    ? "unlimited"
+                    : bitsPerSecond < 1e6
+                            ? Decimal.exact(bitsPerSecond / 1e3) + " kbit/s" + direction
+                            : Decimal.exact(bitsPerSecond / 1e6) + " Mbit/s" + direction;
         }
 
         /** @param direction {@link Way#OUT} or {@link Way#IN} */
@@ -205,10 +229,14 @@ public record FaultsConfig(
             Settings.section("disk", List.of(DISK_LATENCY, TORN), "disk of a server that crashes; simulate only");
     private static final Key<Long> UNTIL =
             Key.optional("until", Kind.duration(), "end of message faults, apart from partitions; by default never");
+    private static final Key<Origin> ORIGIN = Key.optional(
+            "from",
+            Kind.choice(Origin.class),
+            "the moment from which at, back and until count; by default start, when scripts may still be loading");
 
     static final List<Key<?>> KEYS = List.of(
             LOSS, DUPLICATE, REORDER, CORRUPT, DELAY, QUEUE, CRASH, PARTITION, PAUSE, SPOIL, SLOW, BANDWIDTH, DISK,
-            UNTIL);
+            UNTIL, ORIGIN);
 
     static FaultsConfig of(Settings s, int workers) {
         List<Crash> crashes =
@@ -227,8 +255,16 @@ public record FaultsConfig(
         int queue = s.get(QUEUE).intValue();
         List<Spoil> spoils =
                 s.get(SPOIL).stream().map(each -> spoil(each, workers)).toList();
+        long until = s.getOr(UNTIL, Long.MAX_VALUE);
+        boolean fromFirstStep = s.get(ORIGIN) == Origin.FIRST_STEP;
         return new FaultsConfig(
-                odds, queue, crashes, partitions, pauses, slow, limits, disk, s.getOr(UNTIL, Long.MAX_VALUE), spoils);
+                odds, queue, crashes, partitions, pauses, slow, limits, disk, until, spoils, fromFirstStep);
+    }
+
+    FaultsConfig with(Limit further) {
+        List<Limit> all = Stream.concat(limits.stream(), Stream.of(further)).toList();
+        return new FaultsConfig(
+                odds, queue, crashes, partitions, pauses, slow, all, disk, untilNanos, spoils, fromFirstStep);
     }
 
     private static Spoil spoil(Settings s, int workers) {
@@ -323,6 +359,7 @@ public record FaultsConfig(
                     + assignment(TORN, disk.torn) + " }");
         }
         unusual(UNTIL, untilNanos == Long.MAX_VALUE ? null : untilNanos, parts);
+        unusual(ORIGIN, fromFirstStep ? Origin.FIRST_STEP : null, parts);
         return parts.isEmpty() ? "{}" : "{\n  " + String.join("\n  ", parts) + "\n}";
     }
 
@@ -362,9 +399,26 @@ public record FaultsConfig(
         partitions.forEach(it -> all.add(new Fault(Fault.Kind.PARTITION, it.workers, it.atNanos, it.backNanos)));
         pauses.forEach(it -> all.add(new Fault(Fault.Kind.PAUSE, List.of(it.worker), it.atNanos, it.backNanos)));
         spoils.forEach(it -> all.add(new Fault(Fault.Kind.SPOIL, List.of(it.worker), it.atNanos, it.backNanos)));
-        limits.forEach(it -> all.add(new Fault(Fault.Kind.BANDWIDTH, it.workers, it.atNanos, it.backNanos)));
-        all.sort(Comparator.comparingLong(Fault::atNanos));
-        return all;
+        limits.forEach(it -> all.add(it.fault()));
+        return all.stream().distinct().sorted(Comparator.comparingLong(Fault::atNanos)).toList();
+    }
+
+    /** One of the {@link #timed} faults, with a limit's rates and with the clock of its times. */
+    public String describe(Fault fault) {
+        String rates = limitsOf(fault).map(Limit::text).collect(Collectors.joining(", "));
+        return fault.description()
+                + (fromFirstStep ? ", counted from the first step" : "")
+                + (rates.isEmpty() ? "" : " (" + rates + ")");
+    }
+
+    /** The limits behind one of the {@link #timed} faults; none for another kind. */
+    public Stream<Limit> limitsOf(Fault fault) {
+        return limits.stream().filter(each -> each.fault().equals(fault));
+    }
+
+    /** Whether the time of the first step matters: as the clock's origin, or because a fault may be over by then. */
+    public boolean needsFirstStep() {
+        return fromFirstStep || untilNanos < Long.MAX_VALUE || timed().stream().anyMatch(Fault::heals);
     }
 
     /** The number of server crashes. */

@@ -41,7 +41,7 @@ public final class Hocon {
     private static final int DEPTH_MAX = 100;
 
     private static final Pattern UNCLOSED =
-            Pattern.compile("(?i)expecting (a close|close brace).* end of file", Pattern.DOTALL);
+            Pattern.compile("(?i)expecting (a close|close brace).* end of file|List should have", Pattern.DOTALL);
 
     private Hocon() {}
 
@@ -92,14 +92,14 @@ public final class Hocon {
         }
     }
 
-    /** Adds two checks: the parser has no depth limit, and reports an unclosed section only at the end of the file. */
+    /** Adds two checks: the parser has no depth limit, and reports an unclosed section or list far from its start. */
     private static Config parsed(Supplier<Config> parser, String source, String text) {
         checkDepth(text, source);
         try {
             return parser.get();
         } catch (ConfigException.Parse e) {
             if (UNCLOSED.matcher(e.getMessage()).find()) {
-                throw new Place("", source + ", line " + unclosed(text)).refuse("this { has no closing }", e);
+                refuseUnclosed(text, source, e);
             }
             throw e;
         }
@@ -170,18 +170,25 @@ public final class Hocon {
         }
     }
 
-    /** The line of the last unclosed brace. The text must have one. */
-    private static int unclosed(String text) {
-        ArrayDeque<Integer> open = new ArrayDeque<>();
+    /** Names the bracket that is open at the end, or at a closing bracket of the other kind. Returns if there is none. */
+    private static void refuseUnclosed(String text, String source, ConfigException cause) {
+        record Open(char opening, char closing, int line) {}
+        ArrayDeque<Open> open = new ArrayDeque<>();
         int line = 1;
-        for (Matcher token = TOKEN.matcher(text); token.find(); ) {
-            switch (token.group().charAt(0)) {
-                case '{' -> open.push(line);
-                case '}' -> open.poll();
-                default -> line += lines(token);
+        for (Matcher token = TOKEN.matcher(text); token.find(); line += lines(token)) {
+            char first = token.group().charAt(0);
+            if (first == '{' || first == '[') {
+                open.push(new Open(first, first == '{' ? '}' : ']', line));
+            } else if (first == '}' || first == ']') {
+                if (!open.isEmpty() && open.peek().closing != first) {
+                    break;
+                }
+                open.poll();
             }
         }
-        return open.element();
+        if (open.peek() instanceof Open(char opening, char closing, int at)) {
+            throw new Place("", source + ", line " + at).refuse("this " + opening + " has no closing " + closing, cause);
+        }
     }
 
     private static Config overridden(Config config, String override) {

@@ -1,7 +1,6 @@
 package laconic.experiment;
 
 import com.typesafe.config.ConfigValueFactory;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 
@@ -29,21 +28,8 @@ public record LinkRate(double bitsPerSecond) {
         if (!isLimited()) {
             return List.of();
         }
-        FaultsConfig own = experiment.faults();
         List<Integer> workers = IntStream.range(0, experiment.workers()).boxed().toList();
-        List<FaultsConfig.Limit> limits = new ArrayList<>(own.limits());
-        limits.add(new FaultsConfig.Limit(workers, bitsPerSecond, 0, Long.MAX_VALUE));
-        FaultsConfig all = new FaultsConfig(
-                own.odds(),
-                own.queue(),
-                own.crashes(),
-                own.partitions(),
-                own.pauses(),
-                own.slow(),
-                limits,
-                own.disk(),
-                own.untilNanos(),
-                own.spoils());
+        FaultsConfig all = experiment.faults().with(new FaultsConfig.Limit(workers, bitsPerSecond, 0, Long.MAX_VALUE));
         return List.of(ExperimentKeys.FAULTS.name() + "=" + FaultsFile.oneLine(all.text()));
     }
 }

@@ -42,6 +42,11 @@ public abstract class ForwardingOutbox implements Outbox {
     }
 
     @Override
+    public long faultNanos() {
+        return host().faultNanos();
+    }
+
+    @Override
     public long wireBytes() {
         return host().wireBytes();
     }

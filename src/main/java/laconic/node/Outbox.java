@@ -31,6 +31,11 @@ public interface Outbox {
     /** The host's clock in nanoseconds since the run started: virtual time in the simulator. */
     long nanos();
 
+    /** The clock of injected faults. It is negative until the first step, if they count from there. */
+    default long faultNanos() {
+        return nanos();
+    }
+
     /** Bytes that this node's transport has sent and received so far; -1 where there is no transport. */
     long wireBytes();
 }

@@ -9,6 +9,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.IntPredicate;
+import java.util.stream.DoubleStream;
 import java.util.stream.Stream;
 import laconic.experiment.FaultsConfig;
 import laconic.node.Row;
@@ -24,6 +25,7 @@ public final class FaultSummary {
     private static final double NOTICE_SECONDS = 20;
 
     private static final double NANOS = 1e9;
+    private static final double SAME_SECONDS = 1e-6;
 
     private final Collection<IncidentMark> marks;
     private final LoopProgress workers;
@@ -39,7 +41,7 @@ public final class FaultSummary {
     public static List<String> planned(FaultsConfig faults, IntPredicate workers) {
         Stream<String> timed = faults.timed().stream()
                 .filter(each -> each.workers().stream().anyMatch(workers::test))
-                .map(Fault::description);
+                .map(faults::describe);
         return Stream.concat(ofMessages(faults, workers).stream(), timed).toList();
     }
 
@@ -69,11 +71,33 @@ public final class FaultSummary {
         }
     }
 
-    /** A sentence for the faults of messages, and one for each timed fault. */
+    /** A sentence for the faults of messages, and one for each timed fault that has begun. */
     List<String> costs(FaultsConfig faults, Row last) {
         Optional<String> messages = ofMessages(faults, worker -> true).map(each -> each + ": " + exchange(last) + ".");
-        double first = faults.timed().stream().mapToLong(Fault::atNanos).min().orElse(0) / NANOS;
-        return Stream.concat(messages.stream(), faults.timed().stream().map(each -> cost(each, first)))
+        List<Fault> begun = faults.timed().stream()
+                .filter(each -> !beginnings(each, faults, marks).isEmpty())
+                .toList();
+        double first = begun.isEmpty()
+                ? 0
+                : beginnings(begun.getFirst(), faults, marks).getFirst().timeS();
+        return Stream.concat(messages.stream(), begun.stream().map(each -> cost(each, faults, first)))
+                .toList();
+    }
+
+    /** The time of the first step, once for each hub of the run. */
+    static DoubleStream firstSteps(Collection<IncidentMark> marks) {
+        return marks.stream()
+                .filter(each -> each.kind().equals(IncidentMark.FIRST_STEP))
+                .mapToDouble(IncidentMark::timeS);
+    }
+
+    /** The marks of a fault's start, one for each worker that it has hit. */
+    static List<IncidentMark> beginnings(Fault fault, FaultsConfig faults, Collection<IncidentMark> marks) {
+        double[] origins = faults.fromFirstStep() ? firstSteps(marks).toArray() : new double[] {0};
+        return marks.stream()
+                .filter(each -> each.kind().equals(fault.kind().start()))
+                .filter(each -> DoubleStream.of(origins)
+                        .anyMatch(origin -> Math.abs(origin + fault.atNanos() / NANOS - each.timeS()) < SAME_SECONDS))
                 .toList();
     }
 
@@ -89,31 +113,27 @@ public final class FaultSummary {
                 Units.bits(last.resyncBits()));
     }
 
-    private String cost(Fault fault, double firstFault) {
-        double at = fault.atNanos() / NANOS;
-        double back = fault.backNanos() / NANOS;
-        List<Integer> hit = marks.stream()
-                .filter(each -> each.kind().equals(fault.kind().start()) && each.timeS() == at)
-                .map(IncidentMark::node)
-                .toList();
-        if (hit.isEmpty()) {
-            return fault.description() + ": it did not happen, because the run had ended, or the machine was away.";
-        }
+    private String cost(Fault fault, FaultsConfig faults, double firstFault) {
+        List<IncidentMark> begun = beginnings(fault, faults, marks);
+        double at = begun.getFirst().timeS();
+        double origin = at - fault.atNanos() / NANOS;
+        double back = origin + fault.backNanos() / NANOS;
+        List<Integer> hit = begun.stream().map(IncidentMark::node).distinct().toList();
         List<String> parts = new ArrayList<>();
         double whole = back;
         for (int worker : hit.containsAll(fault.workers()) ? fault.workers() : hit) {
             IncidentMark lost = first(Absences.LOST, worker, at);
             if (lost != null && lost.timeS() <= back + NOTICE_SECONDS) {
                 IncidentMark returned = first(Absences.RETURNED, worker, lost.timeS());
-                parts.add("worker " + worker + " counted as lost from " + Math.round(lost.timeS()) + " s to "
-                        + (returned == null ? "the end" : Math.round(returned.timeS()) + " s"));
+                parts.add("worker " + worker + " counted as lost from " + Math.round(lost.timeS() - origin) + " s to "
+                        + (returned == null ? "the end" : Math.round(returned.timeS() - origin) + " s"));
                 whole = Math.max(whole, returned == null ? Double.POSITIVE_INFINITY : returned.timeS());
             }
         }
         String none =
                 fault.kind() == Fault.Kind.SPOIL ? "the warnings name any bad update" : "no worker counted as lost";
         String absences = parts.isEmpty() ? none : String.join(", and ", parts);
-        return fault.description() + ": " + absences + speed(at, whole, firstFault) + ".";
+        return faults.describe(fault) + ": " + absences + speed(at, whole, firstFault) + ".";
     }
 
     /** Null for none. */

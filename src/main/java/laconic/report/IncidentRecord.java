@@ -62,7 +62,14 @@ final class IncidentRecord {
         marks.addAll(IncidentMark.of(trial.experiment().faults()));
     }
 
-    void mark(IncidentMark mark) throws IOException {
+    /** A fault's event has the experiment's times, which may count from the first step. */
+    void markFault(IncidentMark mark) throws IOException {
+        boolean isLater = trial.experiment().faults().fromFirstStep() && !mark.kind().equals(IncidentMark.FIRST_STEP);
+        double origin = isLater ? FaultSummary.firstSteps(marks).reduce(0, (older, newer) -> newer) : 0;
+        mark(new IncidentMark(mark.round(), origin + mark.timeS(), mark.kind(), mark.node()));
+    }
+
+    private void mark(IncidentMark mark) throws IOException {
         if (marks.size() < MARKS_MAX && marks.add(mark)) {
             IncidentMark.append(directory.resolve(FILE), mark);
         }
@@ -148,15 +155,14 @@ final class IncidentRecord {
                 : Optional.empty();
     }
 
-    /** Drops the marks of simulated faults that were planned for a time after the end. Returns the first such fault. */
-    Optional<IncidentMark> dropMarksAfter(double endSeconds) {
-        if (!isSimulated) {
-            return Optional.empty();
-        }
-        List<IncidentMark> late =
-                marks.stream().filter(mark -> mark.timeS() > endSeconds).toList();
-        late.forEach(marks::remove);
-        return late.stream().filter(IncidentMark::isFaultStart).findFirst();
+    /** Drops the marks of simulated faults that were planned for a time after the end. */
+    void dropMarksAfter(double endSeconds) {
+        marks.removeIf(mark -> isSimulated && mark.timeS() > endSeconds);
+    }
+
+    /** A sentence for each injected fault that has hit nothing. */
+    List<String> missedFaults(List<Row> rows) {
+        return new MissedFaults(trial.experiment(), marks, rows, isSimulated).sentences();
     }
 
     /** Writes the file anew, at the run's end. */

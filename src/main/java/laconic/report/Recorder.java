@@ -239,7 +239,7 @@ public final class Recorder implements Consumer<Report> {
                 script.take(printed);
                 List<IncidentMark> ofFault = IncidentMark.of(printed.event());
                 for (IncidentMark each : ofFault) {
-                    incidents.mark(each);
+                    incidents.markFault(each);
                 }
                 if (printed.event() instanceof RunEvent.News news && !workers.isReplay()) {
                     log.add(names().in(news));

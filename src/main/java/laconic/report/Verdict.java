@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -77,8 +76,10 @@ final class Verdict {
         printed = warnings.size();
         boolean isWhole = finished != null && finished.outcome() == Report.Outcome.STOPPED;
         if (last != null) {
-            double end = last.get(Column.TIME_S);
-            incidents.dropMarksAfter(end).filter(fault -> isWhole).ifPresent(fault -> warnOfLateFault(fault, end));
+            incidents.dropMarksAfter(last.get(Column.TIME_S));
+            if (isWhole && !rows.isEmpty()) {
+                incidents.missedFaults(rows).forEach(each -> warnings.add(new Warning(each)));
+            }
         }
         if (isWhole) {
             warnOfHistory(rows, finished, mean);
@@ -224,11 +225,6 @@ final class Verdict {
                                 || each == node
                                 || machine != null
                                         && machine.equals(script.names().of(each)));
-    }
-
-    private void warnOfLateFault(IncidentMark fault, double end) {
-        String text = "faults has a %s at %s s, but the run ended at %.3g s.";
-        warnings.add(new Warning(String.format(Locale.ROOT, text, fault.kind(), Decimal.exact(fault.timeS()), end)));
     }
 
     List<Warning> warnings() {

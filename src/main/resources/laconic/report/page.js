@@ -128,7 +128,9 @@ function drawAll() {
 
 for (const run of page.runs) {
   const { columns, workers, epochs } = run;
+  columns.total_bytes = columns.total_bits.map(bits => bits / 8);
   if (workers) columns.bits_per_worker = columns.total_bits.map(bits => bits / workers);
+  if (workers) columns.bytes_per_worker = columns.total_bytes.map(bytes => bytes / workers);
   if (epochs) columns.epochs = columns.round.map(round => round * epochs);
 }
 explorer(document.getElementById('explorer'));

@@ -92,7 +92,7 @@ function bandPath(series, xScale, yScale) {
 
 const MARKS_GOOD = new Set(['joined', 'peer_returned', 'worker_returned', 'back', 'whole_again', 'goes_on', 'sound_again',
   'unlimited_again', 'calm']);
-const MARKS_NEUTRAL = new Set(['epoch']);
+const MARKS_NEUTRAL = new Set(['epoch', 'first_step']);
 const markTone = kind => MARKS_GOOD.has(kind) ? 'good' : MARKS_NEUTRAL.has(kind) ? 'neutral' : 'bad';
 const markName = kind => kind.replace(/_/g, ' ');
 

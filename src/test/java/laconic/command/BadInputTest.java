@@ -313,6 +313,9 @@ class BadInputTest {
                         head + "method { type = gd # {\nstop { rounds = 3 }\nname = \"{\"",
                         ", line 3: this { has no closing }"),
                 bad(
+                        head + "faults { crash = [ { node = worker-1, at = 1s }\nloss = 0.1 }",
+                        ", line 3: this [ has no closing ]"),
+                bad(
                         gd + "stop.total-bits = much",
                         ", line 4: stop.total-bits = much is not allowed; it must be a whole number of at least 1, or with a"
                                 + " unit, such as 10 Mbit"),

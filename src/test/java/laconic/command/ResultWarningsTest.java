@@ -41,7 +41,7 @@ class ResultWarningsTest {
         Cli ran = simulate(
                 "a", "network.latency=10ms", "faults={ crash = [ { node = worker-1, at = 100s } ] }", "stop.rounds=5");
 
-        assertThat(ran.err()).contains("warning: faults has a crash at 100 s, but the run ended at 0.125 s.");
+        assertThat(ran.err()).contains("a crash of worker 1 from 100 s on. The training ended at 0.125 s.");
         assertThat(directory.resolve("a").resolve("incidents.csv")).doesNotExist();
     }
 

@@ -138,7 +138,8 @@ class ChromiumTest {
                         new IncidentMark(200, Double.NaN, "peer_returned", 2),
                         new IncidentMark(250, Double.NaN, "peer_lost", 1),
                         new IncidentMark(Double.NaN, plain.column(Column.TIME_S)[150], "epoch", -1)),
-                new TopologyFile(3, List.of(new int[] {0, 1}, new int[] {1, 2}), 0.25));
+                new TopologyFile(3, List.of(new int[] {0, 1}, new int[] {1, 2}), 0.25),
+                List.of());
         RunReport.write(marked, LoopProgress.NONE, List.of(), file);
         dom = opened(file, "");
         assertThat(dom)

@@ -43,15 +43,16 @@ class FaultSummaryTest {
 
         assertThat(new FaultSummary(marks, progress).costs(faults, new Row()))
                 .containsExactly(
-                        "a partition of worker 1 from 20 s to 40 s: worker 1 counted as lost from 34 s to 48 s; the run took 12 steps a second, and 30 before the first timed fault.",
-                        "a crash of worker 2 from 90 s on: it did not happen, because the run had ended, or the machine was away.");
+                        "a partition of worker 1 from 20 s to 40 s: worker 1 counted as lost from 34 s to 48 s; the run took 12 steps a second, and 30 before the first timed fault.");
     }
 
     @Test
     void anEarlierFaultDoesNotHideALaterOnesCost() {
         LoopProgress progress =
                 new LoopProgress(List.of(at(10, 0), at(20, 300), at(40, 700), at(90, 1700), at(100, 1900)));
-        FaultSummary summary = new FaultSummary(IncidentMark.of(faults.timed().get(1)), progress);
+        List<IncidentMark> marks = new ArrayList<>();
+        faults.timed().forEach(each -> marks.addAll(IncidentMark.of(each)));
+        FaultSummary summary = new FaultSummary(marks, progress);
 
         assertThat(summary.costs(faults, new Row()).get(1)).contains("20 steps a second, and 30 before");
     }

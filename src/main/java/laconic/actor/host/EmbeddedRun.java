@@ -34,6 +34,7 @@ import laconic.node.Node;
 import laconic.node.NodeFactory;
 import laconic.node.Report;
 import laconic.node.Row;
+import laconic.node.event.Fault;
 import laconic.store.Checkpoint;
 import laconic.store.CheckpointException;
 
@@ -245,6 +246,9 @@ public final class EmbeddedRun {
         private int hub;
         private long began;
 
+        /** The faults' time when they were scheduled. */
+        private long scheduledAt;
+
         Nodes(
                 ActorContext<Runnable> context,
                 NodeFactory processes,
@@ -272,6 +276,23 @@ public final class EmbeddedRun {
             began = System.nanoTime();
             actors.values().forEach(actor -> actor.tell(new NodeActor.Connect(actors)));
             actors.values().forEach(actor -> actor.tell(new NodeActor.Begin()));
+            if (!injectedFaults.awaitsFirstStep()) {
+                scheduleFaults(snapshots.nanos());
+            }
+        }
+
+        /** Runs on the hub's thread. */
+        private void onReport(Report report) {
+            if (injectedFaults.awaitsFirstStep()
+                    && report instanceof Report.Script it
+                    && it.event() instanceof Fault.FirstStep first) {
+                context.getSelf().tell(() -> scheduleFaults(first.elapsedNanos()));
+            }
+            reports.accept(report);
+        }
+
+        private void scheduleFaults(long now) {
+            scheduledAt = now;
             injectedFaults.faults().crashes().forEach(this::schedule);
             if (injectedFaults.isReported()) {
                 injectedFaults.faults().partitions().forEach(this::schedule);
@@ -286,7 +307,7 @@ public final class EmbeddedRun {
                     node,
                     Router.local(i, hub, codec),
                     snapshots,
-                    reports,
+                    this::onReport,
                     end::completeExceptionally,
                     null,
                     injectedFaults.of(i, hub, process));
@@ -325,9 +346,9 @@ public final class EmbeddedRun {
             }
         }
 
-        /** Schedules an action at a time of the run. A resumed run skips the times that have already passed. */
+        /** Schedules an action at a time of the faults. A resumed run skips the times that have already passed. */
         private void at(long nanos, Runnable what) {
-            long left = nanos - snapshots.nanos();
+            long left = nanos - scheduledAt;
             if (left >= 0) {
                 context.scheduleOnce(Duration.ofNanos(left), context.getSelf(), what);
             }

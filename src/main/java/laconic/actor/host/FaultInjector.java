@@ -32,6 +32,9 @@ final class FaultInjector {
     /** Linux's shortest time-out before TCP sends a packet again. */
     private static final long RETRANSMISSION_NANOS = 200_000_000L;
 
+    /** Null unless the first step matters. */
+    final FaultClock clock;
+
     private final InjectedFaults injected;
     private final FaultsConfig faults;
     private final SeededRandomness randomness;
@@ -49,6 +52,7 @@ final class FaultInjector {
     FaultInjector(InjectedFaults injectedFaults, int self, int n, long process) {
         injected = injectedFaults;
         faults = injectedFaults.faults();
+        clock = injectedFaults.firstSteps() == null ? null : new FaultClock(injectedFaults.firstSteps());
         randomness = new SeededRandomness(injectedFaults.seed(), n);
         this.self = self;
         this.n = n;
@@ -58,7 +62,16 @@ final class FaultInjector {
         downlinksFreeAt = new long[n + 1];
     }
 
-    /** Decides the faults of a message sent at {@code now}, in nanoseconds of the run. */
+    boolean awaitsFirstStep() {
+        return injected.awaitsFirstStep();
+    }
+
+    /** The faults' time, which all other methods take as {@code now}. It is negative before a first step that they wait for. */
+    long timeAt(long runNanos) {
+        return awaitsFirstStep() ? clock.nanos() : runNanos;
+    }
+
+    /** Decides the faults of a message sent at {@code now}. */
     Odds.Fate fate(int to, long now) {
         long number = process * NUMBERS_PER_PROCESS + sent[to]++;
         boolean calm = now >= faults.untilNanos();
@@ -75,14 +88,16 @@ final class FaultInjector {
     }
 
     /** The time that a message waits for limited links. It is 0 with a token, where the machines limit their connections. */
-    long transferNanos(int to, Message message, long now) {
+    long transferNanos(int to, Message message, long runNanos) {
         if (injected.endpoint() != null || faults.limits().isEmpty()) {
             return 0;
         }
         long bits = message.payloadBits();
-        uplinkFreeAt = carried(bits, self, FaultsConfig.Way.OUT, Math.max(uplinkFreeAt, now));
-        downlinksFreeAt[to] = carried(bits, to, FaultsConfig.Way.IN, Math.max(downlinksFreeAt[to], now));
-        return Math.max(uplinkFreeAt, downlinksFreeAt[to]) - now;
+        long origin = runNanos - Math.max(0, timeAt(runNanos)); // A limit from 0 on also holds before the first step.
+        uplinkFreeAt = origin + carried(bits, self, FaultsConfig.Way.OUT, Math.max(uplinkFreeAt, runNanos) - origin);
+        downlinksFreeAt[to] =
+                origin + carried(bits, to, FaultsConfig.Way.IN, Math.max(downlinksFreeAt[to], runNanos) - origin);
+        return Math.max(uplinkFreeAt, downlinksFreeAt[to]) - runNanos;
     }
 
     /** The moment at which a worker's link has carried so many bits, at the rates that it has meanwhile. */
@@ -99,7 +114,7 @@ final class FaultInjector {
     void limitMachines(IntFunction<String> hosts, long now) {
         if (self == n && injected.endpoint() instanceof ServerEndpoint first) {
             InjectedFaults.limit(
-                    first, faults, IntStream.range(0, n).mapToObj(hosts).toList(), now);
+                    first, faults, IntStream.range(0, n).mapToObj(hosts).toList(), Math.max(0, now));
         }
     }
 

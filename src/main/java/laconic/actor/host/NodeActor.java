@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import laconic.actor.protocol.Commands;
 import laconic.actor.wire.TransportMessage;
 import laconic.compress.coding.DecodeException;
@@ -68,6 +69,9 @@ public final class NodeActor extends AbstractBehavior<Commands.Node> implements 
 
     /** An injected limit of the bandwidth begins or ends at this moment. */
     private record Limit(long atNanos) implements Commands.Node {}
+
+    /** A worker looks whether the hub needs the reading of its {@link FaultClock}. */
+    private record CheckClock() implements Commands.Node {}
 
     /** A message from a node in this JVM. */
     record Deliver(int from, Message message) implements Commands.Node {}
@@ -134,6 +138,7 @@ public final class NodeActor extends AbstractBehavior<Commands.Node> implements 
             FaultInjector injector) {}
 
     private static final int JOINS_MIN = 100;
+    private static final long CLOCK_CHECK_NANOS = 200_000_000L;
 
     private final ActorRef<Commands.Node> self = getContext().getSelf();
     private final Hosting hosting;
@@ -182,8 +187,9 @@ public final class NodeActor extends AbstractBehavior<Commands.Node> implements 
                 .onMessage(Inject.class, it -> step(() -> inject(it.fault)))
                 .onMessage(
                         Limit.class,
-                        it -> step(() -> injector.limitMachines(router::host, Math.max(it.atNanos, nanos()))))
+                        it -> step(() -> injector.limitMachines(router::host, Math.max(it.atNanos, faultNanos()))))
                 .onMessage(Retransmit.class, it -> step(() -> send(it.to, it.message)))
+                .onMessage(CheckClock.class, it -> step(this::checkClock))
                 .onMessage(Resume.class, this::pause)
                 .build();
     }
@@ -217,23 +223,64 @@ public final class NodeActor extends AbstractBehavior<Commands.Node> implements 
         begun = true;
         began = System.nanoTime() - hosting.keeper().nanos() - elapsedNanos;
         if (injector != null) {
-            injector.pauses().forEach(pause -> tellAfter(pause.atNanos() - nanos(), new Resume(pause.backNanos())));
-            injector.timed(hosting.keeper().nanos())
-                    .forEach(fault -> tellAfter(fault.atNanos() - nanos(), new Inject(fault)));
-            injector.inherited(hosting.keeper().nanos()).forEach(this::reportHealing);
-            long now = nanos();
-            injector.limitMachines(router::host, now);
-            injector.changesOfLimits(now).forEach(at -> tellAfter(at - now, new Limit(at)));
+            if (injector.awaitsFirstStep()) {
+                injector.limitMachines(router::host, 0);
+            } else {
+                scheduleFaults(hosting.keeper().nanos());
+            }
+            if (injector.clock != null && hosting.number() != hosting.hub()) {
+                checkClock();
+            }
         }
         node.onStart(this);
         early.forEach(this::receive);
         early.clear();
     }
 
+    /** @param since the faults' time at which this node takes over */
+    private void scheduleFaults(long since) {
+        long now = faultNanos();
+        injector.pauses().forEach(pause -> tellAfter(pause.atNanos() - now, new Resume(pause.backNanos())));
+        injector.timed(since).forEach(fault -> tellAfter(fault.atNanos() - now, new Inject(fault)));
+        injector.inherited(since).forEach(this::reportHealing);
+        injector.limitMachines(router::host, now);
+        injector.changesOfLimits(now).forEach(at -> tellAfter(at - now, new Limit(at)));
+    }
+
+    /** Readings go straight to the router, so that no injected fault hits them. */
+    private void checkClock() {
+        if (injector.clock.isReadingDue(hosting.number())) {
+            router.send(hosting.hub(), injector.clock.reading());
+        }
+        tellAfter(CLOCK_CHECK_NANOS, new CheckClock());
+    }
+
+    private void onReading(int from, Message reading) {
+        FaultClock clock = injector.clock;
+        long elapsed = -1;
+        if (hosting.number() == hosting.hub()) {
+            elapsed = clock.onReadingOfWorker(from, reading, hosting.keeper().nanos(), nanos());
+            if (elapsed >= 0) {
+                report(new Report.Script(hosting.hub(), 0, new Fault.FirstStep(nanos() - elapsed, elapsed)));
+                IntStream.range(0, hosting.hub()).forEach(worker -> router.send(worker, clock.reading()));
+            } else if (clock.isRunning()) {
+                router.send(from, clock.reading());
+            }
+        } else if (from == hosting.hub()) {
+            elapsed = clock.onReadingOfHub(reading);
+        }
+        if (elapsed >= 0 && injector.awaitsFirstStep()) {
+            scheduleFaults(elapsed);
+        }
+    }
+
     private void connect(Map<Integer, ActorRef<Commands.Node>> nodes) {
         nodes.forEach(router::connect);
         if (begun && injector != null) {
-            injector.limitMachines(router::host, nanos());
+            injector.limitMachines(router::host, faultNanos());
+            if (injector.clock != null && nodes.containsKey(hosting.hub())) {
+                injector.clock.onNewHub();
+            }
         }
     }
 
@@ -249,13 +296,13 @@ public final class NodeActor extends AbstractBehavior<Commands.Node> implements 
 
     private void reportHealing(Fault fault) {
         tellAfter(
-                fault.backNanos() - nanos(),
+                fault.backNanos() - faultNanos(),
                 new Reported(new Report.Script(hosting.hub(), 0, new Fault.Healed(fault))));
     }
 
     /** Pauses the node until the given time, and then handles the events that have arrived meanwhile. */
     private Behavior<Commands.Node> pause(Resume when) {
-        long left = when.untilNanos - nanos();
+        long left = when.untilNanos - faultNanos();
         if (left > 0) {
             paused = true;
             tellAfter(left, when);
@@ -272,7 +319,11 @@ public final class NodeActor extends AbstractBehavior<Commands.Node> implements 
     }
 
     private void deliver(int from, Message message) {
-        if (injector == null || !injector.loses(from, nanos())) {
+        if (FaultClock.isReading(message)) {
+            if (begun && injector != null && injector.clock != null) {
+                onReading(from, message);
+            }
+        } else if (injector == null || !injector.loses(from, faultNanos())) {
             node.onMessage(from, message, this);
         } else {
             router.meter.dropped(Traffic.Loss.INJECTED);
@@ -308,10 +359,10 @@ public final class NodeActor extends AbstractBehavior<Commands.Node> implements 
 
     @Override
     public void send(int to, Message message) {
-        Odds.Fate fate = injector == null ? Odds.Fate.FAIR : injector.fate(to, nanos());
+        Odds.Fate fate = injector == null ? Odds.Fate.FAIR : injector.fate(to, faultNanos());
         if (fate.lost()) {
             router.meter.dropped(Traffic.Loss.INJECTED);
-            long again = injector.retransmissionNanos(to, nanos());
+            long again = injector.retransmissionNanos(to, faultNanos());
             if (again >= 0) {
                 tellAfter(again, new Retransmit(to, message));
             }
@@ -389,6 +440,11 @@ public final class NodeActor extends AbstractBehavior<Commands.Node> implements 
     @Override
     public long nanos() {
         return begun ? System.nanoTime() - began : hosting.keeper().nanos();
+    }
+
+    @Override
+    public long faultNanos() {
+        return injector == null ? nanos() : injector.timeAt(nanos());
     }
 
     @Override

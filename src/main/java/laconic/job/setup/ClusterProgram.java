@@ -172,7 +172,7 @@ public class ClusterProgram implements Program.Assembler {
                 contract(trial, text),
                 trial,
                 RunOutline.of(trial),
-                InjectedFaults.of(trial.experiment(), endpoint.orElse(null)),
+                InjectedFaults.of(trial, endpoint.orElse(null)),
                 trial.durability().mode(),
                 !(trial.method() instanceof GossipMethod gossip) || gossip.survives());
     }

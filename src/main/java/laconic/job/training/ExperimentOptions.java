@@ -213,9 +213,9 @@ public final class ExperimentOptions {
     }
 
     /** What replaces {@link #readForCluster} if the script turns out to have no training loop; null if nothing does. */
-    public Experiment ifServed() {
+    public Experiment ifServed(String... more) {
         try {
-            return leavesSettingsOpen() && readForCluster().isAutomatic() ? readForActors() : null;
+            return leavesSettingsOpen() && readForCluster().isAutomatic() ? readForActors(more) : null;
         } catch (BadInputException e) { // An override needs the automatic settings, and so a training loop.
             return null;
         }

@@ -48,6 +48,11 @@ public final class LocalTraining {
         return training.hasResult();
     }
 
+    /** @param served replaces the experiment if its script has no loop that counts optimizer steps; null for none */
+    public void useIfServed(Experiment served) {
+        training.ifServed = served;
+    }
+
     /** Adds a consumer of the run's reports. */
     public void watchWith(Function<Trial, Consumer<Report>> consumer) {
         training.watchWith(consumer);
@@ -120,7 +125,7 @@ public final class LocalTraining {
             checkpoint.untilEnd();
         }
         List<Row> past = openRecorder.pastRows();
-        InjectedFaults injectedFaults = InjectedFaults.of(trial.experiment(), null);
+        InjectedFaults injectedFaults = InjectedFaults.of(trial, null);
         TrialHost host = (assembled, reports) -> EmbeddedRun.run(
                 assembled.n(), assembled.withSnapshots(checkpoint::isDue), past, reports, checkpoint, injectedFaults);
         training.keepIn(trial.withSnapshots().durability().keeps() ? checkpoint : null);

@@ -72,6 +72,9 @@ public final class Training {
 
     private Map<String, String> variables = Map.of();
 
+    /** As in {@link Trial#ofEither}. */
+    Experiment ifServed;
+
     public Training(Experiment experiment, RunFolder folder, Console console) {
         this.experiment = experiment;
         this.folder = folder;
@@ -305,7 +308,9 @@ public final class Training {
             ProgressLine.notices(options.quiet(), err).accept("starting the script and waiting for its first answer");
         }
         try {
-            return Trial.of(experiment, folder.parent(), scripts);
+            return ifServed == null
+                    ? Trial.of(experiment, folder.parent(), scripts)
+                    : Trial.ofEither(experiment, ifServed, scripts);
         } catch (BadInputException e) {
             folder.abandon();
             throw e;

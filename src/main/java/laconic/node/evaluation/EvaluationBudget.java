@@ -19,6 +19,9 @@ final class EvaluationBudget {
     /** The duration of the last evaluation; -1 before the first. */
     private long last = -1;
 
+    /** The shorter of the last two durations. So one slow evaluation, as during an outage, costs no points. */
+    private long usual;
+
     /** Whether this round of the curve is evaluated. */
     boolean allows(long round, long now) {
         if (round != creditedRound) {
@@ -26,12 +29,12 @@ final class EvaluationBudget {
             creditedRound = round;
             creditedNanos = now;
         }
-        return credit >= Math.max(0, last - OVERDRAFT_NANOS);
+        return credit >= Math.max(0, usual - OVERDRAFT_NANOS);
     }
 
-    /** One slow evaluation, as during an outage, costs only as much as the one before it. */
     void onEvaluation(long nanos, boolean isCharged) {
-        credit -= !isCharged ? 0 : last < 0 ? nanos : Math.min(nanos, last);
+        usual = last < 0 ? nanos : Math.min(nanos, last);
+        credit -= isCharged ? usual : 0;
         last = nanos;
     }
 }

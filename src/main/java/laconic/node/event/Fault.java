@@ -6,7 +6,7 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 
 /**
- * An injected fault with a time of its own. As an event it says that the fault begins. Times are of the run's clock.
+ * An injected fault with a time of its own. As an event it says that the fault begins. Times are as the experiment has them.
  *
  * @param backNanos {@link Long#MAX_VALUE} for never
  */
@@ -52,6 +52,14 @@ public record Fault(Kind kind, List<Integer> workers, long atNanos, long backNan
             return "An injected fault ends: " + fault.description() + ".";
         }
     }
+
+    /**
+     * The scripts have begun to train. Only a run whose faults have times reports that.
+     *
+     * @param nanos the first step's time on the run's clock
+     * @param elapsedNanos the time since then, which is 0 unless the run is continued
+     */
+    public record FirstStep(long nanos, long elapsedNanos) implements RunEvent {}
 
     public boolean heals() {
         return backNanos < Long.MAX_VALUE;

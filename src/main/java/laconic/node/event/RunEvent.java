@@ -25,6 +25,7 @@ public sealed interface RunEvent
                 SiteTable,
                 WorkerNames,
                 Gpus,
+                Fault.FirstStep,
                 Tally {
 
     /** The words for the user. Only code that prints or stores them calls this. */

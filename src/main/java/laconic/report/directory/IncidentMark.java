@@ -26,9 +26,11 @@ import laconic.node.event.RunEvent;
  */
 public record IncidentMark(double round, double timeS, String kind, int node) {
 
+    /** The kind of the mark of a {@link Fault.FirstStep}. */
+    public static final String FIRST_STEP = "first_step";
+
     private static final double NANOS = 1e9;
     private static final String HEADER = "round,time_s,kind,node\n";
-    private static final List<String> BEGINNINGS = List.of("crash", "partition", "pause", "spoil");
 
     /** An incident's mark; null for routine incidents, which would hide the others. */
     public static IncidentMark of(Report.Incident incident) {
@@ -60,7 +62,7 @@ public record IncidentMark(double round, double timeS, String kind, int node) {
         return marks;
     }
 
-    /** For the start or end of an injected fault, a mark for each worker; else none. */
+    /** For the start or end of an injected fault, a mark for each worker, and one for the first step; else none. */
     public static List<IncidentMark> of(RunEvent event) {
         List<IncidentMark> marks = new ArrayList<>();
         if (event instanceof Fault fault) {
@@ -70,17 +72,14 @@ public record IncidentMark(double round, double timeS, String kind, int node) {
             Fault fault = healed.fault();
             fault.workers()
                     .forEach(each -> add(marks, fault.backNanos(), fault.kind().end(), each));
+        } else if (event instanceof Fault.FirstStep first) {
+            add(marks, first.nanos(), FIRST_STEP, -1);
         }
         return marks;
     }
 
     public IncidentMark at(long nanos) {
         return new IncidentMark(round, nanos / NANOS, kind, node);
-    }
-
-    /** Whether this marks the start of a fault. */
-    public boolean isFaultStart() {
-        return BEGINNINGS.contains(kind);
     }
 
     private static void add(List<IncidentMark> marks, long nanos, String kind, int node) {

@@ -11,6 +11,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import laconic.compat.StoredText;
 import laconic.experiment.Decimal;
+import laconic.experiment.Experiment;
 import laconic.node.Column;
 import laconic.node.Report.Finished.Cause;
 import laconic.node.Row;
@@ -23,6 +24,7 @@ import laconic.node.Row;
  * @param experiment the resolved experiment file, empty where there is none
  * @param marks its incidents, in no order
  * @param peers the gossip topology; null with a server, or if unknown
+ * @param validations a trainer's own evaluations as rows, if {@link ValidationCurve} has added them
  */
 public record Run(
         String name,
@@ -32,22 +34,49 @@ public record Run(
         Map<String, Object> summary,
         String experiment,
         List<IncidentMark> marks,
-        TopologyFile peers) {
+        TopologyFile peers,
+        List<Row> validations) {
 
     public static final String TOTAL_BITS = "total_bits";
     public static final String BITS_PER_WORKER = "bits_per_worker";
+    public static final String TOTAL_BYTES = "total_bytes";
+    public static final String BYTES_PER_WORKER = "bytes_per_worker";
     public static final String EPOCHS = "epochs";
+    public static final String AUTOMATIC = "automatic settings";
 
     private static final Pattern SCRIPT = Pattern.compile("\\btype = process\\b");
 
     /** A run without incidents and topology. */
     public Run(
             String name, String method, long seed, List<Row> rounds, Map<String, Object> summary, String experiment) {
-        this(name, method, seed, rounds, summary, experiment, List.of(), null);
+        this(name, method, seed, rounds, summary, experiment, List.of(), null, List.of());
     }
 
     public Run named(String other) {
-        return new Run(other, method, seed, rounds, summary, experiment, marks, peers);
+        return new Run(other, method, seed, rounds, summary, experiment, marks, peers, validations);
+    }
+
+    Run withValidations(List<Row> rows) {
+        return new Run(name, method, seed, rounds, summary, experiment, marks, peers, rows);
+    }
+
+    /** A copy whose rows are the trainer's own evaluations. It needs at least one. */
+    public Run validated() {
+        return new Run(name, method, seed, validations, summary, experiment);
+    }
+
+    /** The method as the user knows it. The automatic settings are more than the method that they run. */
+    public String methodLabel() {
+        Map<String, String> keys = hasScript() ? Experiment.values(experiment) : Map.of();
+        if (!"auto".equals(keys.get("local.steps")) || keys.containsKey("preset")) {
+            return method;
+        }
+        return keys.containsKey("topology.type") ? AUTOMATIC + " with gossip" : AUTOMATIC;
+    }
+
+    /** False if the column {@code loss} only repeats a script's training loss. */
+    public boolean hasEvaluatedLoss() {
+        return rounds.stream().anyMatch(row -> !Double.isNaN(Row.evaluatedLoss(row)));
     }
 
     /** A copy with only the last row and the summary. */
@@ -79,6 +108,8 @@ public record Run(
         ToDoubleFunction<Row> value = switch (key) {
             case TOTAL_BITS -> Row::totalBits;
             case BITS_PER_WORKER -> row -> row.totalBits() / number("workers");
+            case TOTAL_BYTES -> row -> (double) row.totalBits() / Byte.SIZE;
+            case BYTES_PER_WORKER -> row -> row.totalBits() / number("workers") / Byte.SIZE;
             case EPOCHS -> row -> row.round() * number("epochs_per_round");
             default -> row -> row.get(key);
         };

@@ -61,7 +61,8 @@ public final class RunDirectory {
                 summary,
                 Files.exists(experiment) ? Files.readString(experiment) : "",
                 Files.exists(incidents) ? IncidentMark.read(incidents) : List.of(),
-                Files.exists(topology) ? TopologyFile.read(topology) : null);
+                Files.exists(topology) ? TopologyFile.read(topology) : null,
+                List.of());
     }
 
     private static Path existing(Path directory, String name, String what) throws InvalidRunException {

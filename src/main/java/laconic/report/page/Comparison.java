@@ -12,6 +12,7 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.IntFunction;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import laconic.node.Column;
@@ -24,7 +25,8 @@ import laconic.report.directory.ValidationCsv;
 public final class Comparison {
     private static final String TIME = "time";
     private static final String ENDED = "ended";
-    private static final String VALIDATION = "validation loss";
+    private static final String BYTES = "total bytes";
+    private static final String VALIDATION = Losses.VALIDATION;
     private static final String BEST_VALIDATION = "best validation loss";
     /** The dash stands for directories of earlier builds, which record no outcome. */
     private static final Set<String> ENDS_AS_ASKED = Set.of("stopped", "–");
@@ -35,7 +37,7 @@ public final class Comparison {
     private static final Map<String, Function<Run, String>> FIELDS = new LinkedHashMap<>();
 
     static {
-        FIELDS.put("method", Run::method);
+        FIELDS.put("method", Run::methodLabel);
         FIELDS.put("seed", run -> Long.toString(run.seed()));
         FIELDS.put("rounds", run -> NumberText.number(run.last(Column.ROUND), 15));
         FIELDS.put(ENDED, Comparison::end);
@@ -44,6 +46,7 @@ public final class Comparison {
         FIELDS.put(BEST_VALIDATION, run -> NumberText.number(run.number(ValidationCsv.BEST), 6));
         FIELDS.put("gap", run -> NumberText.number(run.last(Column.GAP), 3));
         FIELDS.put("total bits", run -> NumberText.quantity(run.totalBits(run.rows() - 1), "bit"));
+        FIELDS.put(BYTES, run -> NumberText.quantity(run.last(Run.TOTAL_BYTES), "B"));
         FIELDS.put(TIME, run -> NumberText.duration(run.last(Column.TIME_S)));
         FIELDS.put("rounds/s", run -> NumberText.number(run.number("rounds_per_second"), 4));
     }
@@ -57,7 +60,12 @@ public final class Comparison {
 
     /** The table's columns for these runs; without time if none is modelled, and without validation if no trainer has any. */
     private static Map<String, Function<Run, String>> fields(List<Run> runs) {
-        Map<String, Function<Run, String>> fields = new LinkedHashMap<>(FIELDS);
+        Map<String, Function<Run, String>> fields = new LinkedHashMap<>();
+        boolean isTraining = Losses.name(runs).equals(Losses.TRAINING);
+        FIELDS.forEach((name, field) -> fields.put(isTraining && name.equals("loss") ? Losses.TRAINING : name, field));
+        if (runs.stream().noneMatch(Run::hasScript)) {
+            fields.remove(BYTES);
+        }
         if (!Tables.timed(runs)) {
             fields.remove(TIME);
         }
@@ -80,8 +88,34 @@ public final class Comparison {
         String head = "<header>\n<p class=\"eyebrow\">Laconic comparison</p>\n<h1>" + runs.size()
                 + (runs.size() == 1 ? " run" : " runs") + "</h1>\n<p class=\"meta\">"
                 + escape(String.join(
-                        " · ", runs.stream().map(Run::method).distinct().toList())) + "</p>\n</header>\n<main>\n";
-        write("Comparison of " + Count.of(runs.size(), "run") + " – Laconic", head, List.of(), runs, file);
+                        " · ", runs.stream().map(Run::methodLabel).distinct().toList()))
+                + "</p>\n</header>\n<main>\n";
+        List<Plot> plots = ofTrainers(runs);
+        String own = plots.isEmpty()
+                ? ""
+                : "<section><h2>The trainers' evaluations</h2>\n" + Page.plot(0) + "</section>\n";
+        write("Comparison of " + Count.of(runs.size(), "run") + " – Laconic", head + own, plots, runs, file);
+    }
+
+    /** One plot, or none if no trainer has evaluated. */
+    private static List<Plot> ofTrainers(List<Run> runs) {
+        List<String> labels = labels(runs);
+        List<Plot.Curve> curves = IntStream.range(0, runs.size())
+                .filter(i -> !runs.get(i).validations().isEmpty())
+                .mapToObj(i -> new Plot.Curve(
+                        labels.get(i),
+                        runs.get(i).validated().column(Run.TOTAL_BYTES),
+                        runs.get(i).validated().column(Column.LOSS)))
+                .toList();
+        Plot.Axis loss = new Plot.Axis(VALIDATION, false);
+        return curves.isEmpty()
+                ? List.of()
+                : List.of(new Plot("validation loss against bytes", Page.axis(Run.TOTAL_BYTES), loss, curves));
+    }
+
+    /** Sentences on the page's curves of the loss. */
+    public static List<String> remarksOnCurves(List<Run> runs) {
+        return Losses.areOfTrainers(runs) ? Losses.remarksOfTrainers(runs) : Losses.remarks(runs, Column.LOSS.key());
     }
 
     /**
@@ -99,7 +133,10 @@ public final class Comparison {
         String body = head
                 + "<section id=\"explorer\" aria-label=\"Convergence\"></section>\n"
                 + Tables.NO_SCRIPT
-                + (remark(runs).isEmpty() ? "" : "<p class=\"note\">" + escape(remark(runs)) + "</p>\n")
+                + Stream.concat(Stream.of(remark(runs)), remarksOnCurves(runs).stream())
+                        .filter(each -> !each.isEmpty())
+                        .map(each -> "<p class=\"note\">" + escape(each) + "</p>\n")
+                        .collect(Collectors.joining())
                 + Tables.targets(runs, labels)
                 + runTable(runs, labels)
                 + "<section><h2>At a glance</h2>\n"
@@ -109,7 +146,7 @@ public final class Comparison {
                 + "</section>\n"
                 + (experiments.isEmpty() ? "" : "<section><h2>Experiments</h2>\n" + experiments + "</section>\n")
                 + "</main>\n";
-        Page.write(file, title, body, runs, labels, plots, Run.TOTAL_BITS);
+        Page.write(file, title, body, runs, labels, plots, Page.traffic(runs));
     }
 
     /** The runs as plain text: final numbers, then rounds, bits and time to each target gap. */
@@ -158,7 +195,7 @@ public final class Comparison {
     /** The runs' names, with methods or settings added where names repeat. If all runs share one name, their methods replace it. */
     static List<String> names(List<Run> runs) {
         List<String> names = runs.stream().map(Run::name).toList();
-        List<String> methods = runs.stream().map(Run::method).toList();
+        List<String> methods = runs.stream().map(Run::methodLabel).toList();
         boolean methodsDistinguish = names.stream().distinct().count() == 1
                 && methods.stream().distinct().count() > 1;
         return RunDifferences.added(runs, methodsDistinguish ? methods : distinguished(names, methods::get));
@@ -190,7 +227,7 @@ public final class Comparison {
     private static List<String> operations(List<Run> runs) {
         List<String> charts = new ArrayList<>();
         if (runs.stream().anyMatch(run -> run.totalBits(run.rows() - 1) > 0)) {
-            charts.add(Run.TOTAL_BITS);
+            charts.add(Page.traffic(runs));
         }
         for (Column column : List.of(Column.TIME_S, Column.RESPONDERS, Column.RESYNCS, Column.STALENESS_MAX)) {
             if (runs.stream().anyMatch(run -> run.everPositive(column))) {

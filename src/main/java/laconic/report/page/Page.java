@@ -47,6 +47,9 @@ public final class Page {
     private static final List<Column> X_AXES = List.of(
             Column.UP_BITS, Column.DOWN_BITS, Column.GOSSIP_BITS, Column.THEORY_BITS, Column.WIRE_BYTES, Column.TIME_S);
 
+    private static final List<String> DERIVED =
+            List.of(Run.TOTAL_BITS, Run.BITS_PER_WORKER, Run.TOTAL_BYTES, Run.BYTES_PER_WORKER, Run.EPOCHS);
+
     private Page() {}
 
     /**
@@ -105,9 +108,9 @@ public final class Page {
     public static List<String> xAxes(List<Run> runs) {
         List<String> keys = new ArrayList<>(List.of(Column.ROUND.key()));
         if (runs.stream().anyMatch(run -> run.totalBits(run.rows() - 1) > 0)) {
-            keys.add(Run.TOTAL_BITS);
+            keys.addAll(List.of(Run.TOTAL_BITS, Run.TOTAL_BYTES));
             if (runs.stream().anyMatch(run -> run.number("workers") > 0)) {
-                keys.add(Run.BITS_PER_WORKER);
+                keys.addAll(List.of(Run.BITS_PER_WORKER, Run.BYTES_PER_WORKER));
             }
         }
         if (runs.stream().anyMatch(run -> run.number("epochs_per_round") > 0)) {
@@ -117,6 +120,11 @@ public final class Page {
                 .filter(column -> runs.stream().anyMatch(run -> run.everPositive(column)))
                 .forEach(column -> keys.add(column.key()));
         return keys;
+    }
+
+    /** What the runs have sent: the papers count bits, and a script's author counts bytes. */
+    public static String traffic(List<Run> runs) {
+        return runs.stream().allMatch(Run::hasScript) ? Run.TOTAL_BYTES : Run.TOTAL_BITS;
     }
 
     /** Quantities to plot, that at least one of the runs has. */
@@ -150,11 +158,10 @@ public final class Page {
         ObjectNode json = SummaryJson.JSON.createObjectNode();
         ObjectNode columns = json.putObject("columns");
         for (Column column : Column.ALL) {
-            boolean plain = column == Column.LOSS && runs.stream().allMatch(Run::hasScript);
-            Plot.Axis axis = plain ? new Plot.Axis(column.label(), false) : axis(column.key());
-            putColumn(columns, column.key(), column.label(), axis);
+            Plot.Axis axis = axis(column.key(), runs);
+            putColumn(columns, column.key(), axis.label().equals(Losses.TRAINING) ? axis.label() : column.label(), axis);
         }
-        Stream.concat(further(runs), Stream.of(Run.TOTAL_BITS, Run.BITS_PER_WORKER, Run.EPOCHS))
+        Stream.concat(further(runs), DERIVED.stream())
                 .forEach(name -> putColumn(columns, name, axis(name).label(), axis(name)));
         json.put("first", first).putPOJO("markers", CurveStyle.MARKERS).putPOJO("dashes", CurveStyle.DASHES);
         ArrayNode ofPlots = json.putArray("plots");
@@ -178,12 +185,18 @@ public final class Page {
         return json.toString().replace("<", "\\u003c");
     }
 
+    /** As {@link #axis(String)}, with the name that the loss has in these runs. */
+    public static Plot.Axis axis(String key, List<Run> runs) {
+        return key.equals(Column.LOSS.key()) ? new Plot.Axis(Losses.name(runs), false) : axis(key);
+    }
+
     /** The axis of a standard, problem-specific or derived column. */
     public static Plot.Axis axis(String key) {
         Column column = Column.of(key);
+        boolean isBytes = key.equals(Run.TOTAL_BYTES) || key.equals(Run.BYTES_PER_WORKER);
         return column != null
                 ? new Plot.Axis(WRITTEN.getOrDefault(column, column.label()), column.unit(), false)
-                : new Plot.Axis(key.replace('_', ' '), key.contains("bits") ? "bit" : "", false);
+                : new Plot.Axis(key.replace('_', ' '), isBytes ? "B" : key.contains("bits") ? "bit" : "", false);
     }
 
     private static void putColumn(ObjectNode columns, String key, String label, Plot.Axis axis) {

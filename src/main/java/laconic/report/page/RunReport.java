@@ -129,7 +129,7 @@ public final class RunReport {
     /** Rounds, bits and time, as far as they are known. */
     static List<String> overviewAxes(List<Run> runs) {
         return Page.xAxes(runs).stream()
-                .filter(List.of(Column.ROUND.key(), Run.TOTAL_BITS, Column.TIME_S.key())::contains)
+                .filter(List.of(Column.ROUND.key(), Page.traffic(runs), Column.TIME_S.key())::contains)
                 .toList();
     }
 

@@ -89,7 +89,10 @@ public record AxisScale(Plot.Axis axis, double low, double high, boolean zero) {
         List<Tick> ticks = new ArrayList<>();
         if (last > first) {
             for (int e = Math.floorDiv(first + stride - 1, stride) * stride; e <= last; e += stride) {
-                ticks.add(new Tick(e, "10", Integer.toString(e).replace('-', '−')));
+                ticks.add(
+                        hasUnitInTicks()
+                                ? new Tick(e, NumberText.quantity(Math.pow(10, e), axis.unit()), "")
+                                : new Tick(e, "10", Integer.toString(e).replace('-', '−')));
             }
             return ticks;
         }
@@ -102,6 +105,11 @@ public record AxisScale(Plot.Axis axis, double low, double high, boolean zero) {
             }
         }
         return ticks;
+    }
+
+    /** Several decades of bytes read best as 10 kB, 1 MB and so on. */
+    private boolean hasUnitInTicks() {
+        return axis.unit().equals("B") && axis.log() && Math.floor(high + EDGE) > Math.ceil(low - EDGE);
     }
 
     private static String number(double value) {
@@ -121,10 +129,17 @@ public record AxisScale(Plot.Axis axis, double low, double high, boolean zero) {
         return new Unit(NumberText.PREFIXES[power], Math.pow(10, 3 * power));
     }
 
+    /** A value in the unit of the {@link #label}. */
+    double scaled(double value) {
+        return value / unit().factor;
+    }
+
     String label() {
         String unit = unit().prefix + axis.unit();
-        boolean omitUnit =
-                unit.isEmpty() || axis.label().endsWith(unit) || axis.label().endsWith(unit + "s");
+        boolean omitUnit = unit.isEmpty()
+                || hasUnitInTicks()
+                || axis.label().endsWith(unit)
+                || axis.label().endsWith(unit + "s");
         return axis.label() + (omitUnit ? "" : " (" + unit + ")");
     }
 }

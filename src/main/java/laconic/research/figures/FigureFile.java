@@ -9,10 +9,13 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import laconic.experiment.Decimal;
+import laconic.node.Column;
 import laconic.report.directory.AtomicFile;
 import laconic.report.directory.Run;
+import laconic.report.directory.ValidationCsv;
 import laconic.report.page.Comparison;
 import laconic.report.page.Downsampling;
+import laconic.report.page.Losses;
 import laconic.report.page.Page;
 import laconic.report.page.Plot;
 import laconic.report.page.SeedGroup;
@@ -29,6 +32,8 @@ import laconic.report.page.SeedGroup;
 public record FigureFile(
         String y, String x, SeedSpread spread, Legend legend, double width, double height, double letters) {
 
+    private static final String BYTES = "bytes";
+    private static final String BATCH_LOSS = "batch_loss";
     private static final double DECADES_MIN = 2;
     private static final int POINTS_MAX = 1000;
     /** The ratio of two runs' lengths beyond which the shorter curve is only a line at the edge. */
@@ -40,9 +45,10 @@ public record FigureFile(
     }
 
     /** @throws IllegalArgumentException if the runs lack a quantity; the message lists the available ones */
-    private Plot plot(List<Run> runs) {
-        String up = key(y, Page.yAxes(runs));
-        String across = key(x, Page.xAxes(runs));
+    private Plot plot(List<Run> given) {
+        List<Run> runs = showsTrainers(given) ? given.stream().map(Run::validated).toList() : given;
+        String up = column(given);
+        String across = key(x.equals(BYTES) ? Run.TOTAL_BYTES : x, Page.xAxes(runs));
         boolean log = spansDecades(runs, up);
         List<String> labels = Comparison.labels(runs);
         List<Plot.Curve> curves = new ArrayList<>();
@@ -68,7 +74,23 @@ public record FigureFile(
             }
         }
         Plot.Axis wide = Page.axis(across).logarithmic(differInLength(runs, across));
-        return new Plot(y + " against " + x, wide, Page.axis(up).logarithmic(log), curves);
+        String name = showsTrainers(given) ? Losses.VALIDATION : up.equals(BATCH_LOSS) ? Losses.TRAINING : null;
+        Plot.Axis high = name == null ? Page.axis(up, runs) : new Plot.Axis(name, false);
+        return new Plot(y + " against " + x, wide, high.logarithmic(log), curves);
+    }
+
+    private boolean showsTrainers(List<Run> runs) {
+        return Losses.areOfTrainers(runs)
+                && List.of(Column.LOSS.key(), ValidationCsv.LAST).contains(y.replace('-', '_'));
+    }
+
+    private String column(List<Run> runs) {
+        return showsTrainers(runs) ? Column.LOSS.key() : key(y, Page.yAxes(runs));
+    }
+
+    /** Sentences on curves that may mislead. */
+    public List<String> remarks(List<Run> runs) {
+        return showsTrainers(runs) ? Losses.remarksOfTrainers(runs) : Losses.remarks(runs, column(runs));
     }
 
     private static boolean differInLength(List<Run> runs, String x) {
@@ -111,7 +133,7 @@ public record FigureFile(
 
     /** The caption's note on the runs' seeds; empty if none is needed. */
     public String caption(List<Run> runs) {
-        return spread.caption(runs, key(y, Page.yAxes(runs)));
+        return spread.caption(runs, column(runs));
     }
 
     /** Writes the figure atomically, in the format of the file's extension. */

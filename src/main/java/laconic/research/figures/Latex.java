@@ -41,6 +41,7 @@ final class Latex {
                 .append("\\begin{tikzpicture}\n");
         AxisScale across =
                 AxisScale.of(plot.x(), plot.curves().stream().flatMapToDouble(curve -> DoubleStream.of(curve.x())), 0);
+        boolean isScaled = plot.x().unit().equals("B") && !plot.x().log();
         double zero = across.zero() ? Math.pow(10, across.low()) : 0;
         text.append(String.format(
                 Locale.ROOT,
@@ -48,7 +49,7 @@ final class Latex {
                         + "  legend style={font=\\small, draw=none, at={(0.5,1.02)}, anchor=south, legend columns=3, cells={anchor=west}}]%n",
                 width,
                 height,
-                axis(plot.x()),
+                isScaled ? escape(across.label()) : axis(plot.x()),
                 axis(plot.y()),
                 plot.x().log() ? "log" : "normal",
                 plot.y().log() ? "log" : "normal",
@@ -61,7 +62,7 @@ final class Latex {
             CurveStyle style = plot.style(c);
             String colour = "c" + c;
             double[] x = Arrays.stream(curve.x())
-                    .map(each -> plot.x().log() ? Math.max(zero, each) : each)
+                    .map(each -> plot.x().log() ? Math.max(zero, each) : isScaled ? across.scaled(each) : each)
                     .toArray();
             text.append("\\definecolor{%s}{HTML}{%s}\n"
                     .formatted(colour, style.colour().substring(1).toUpperCase(Locale.ROOT)));

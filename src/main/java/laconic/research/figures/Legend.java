@@ -47,6 +47,12 @@ public record Legend(List<Entry> entries) {
             String name = entry.group(2) == null ? "" : entry.group(2).strip();
             return new Entry(label, name.isEmpty() ? label : name, entry.group(3));
         }
+
+        /** The automatic settings also answer to the name of their method, which {@code summary.json} has. */
+        private boolean names(SeedGroup group, List<Run> runs) {
+            Run run = runs.get(group.members().getFirst());
+            return label.equals(group.label()) || label.equals(group.label().replace(run.methodLabel(), run.method()));
+        }
     }
 
     /**
@@ -67,9 +73,9 @@ public record Legend(List<Entry> entries) {
             Entry entry = entries.get(place);
             CurveStyle style = styles.get(place);
             rest.stream()
-                    .filter(group -> group.label().equals(entry.label))
+                    .filter(group -> entry.names(group, runs))
                     .forEach(group -> named.add(new SeedGroup(entry.name, group.members(), style)));
-            rest.removeIf(group -> group.label().equals(entry.label));
+            rest.removeIf(group -> entry.names(group, runs));
         }
         if (named.isEmpty()) {
             throw new BadInputException("--legend names none of these runs, which are "

@@ -7,6 +7,8 @@ import laconic.experiment.Experiment;
 import laconic.node.Column;
 import laconic.report.directory.NumberText;
 import laconic.report.directory.Run;
+import laconic.report.page.Losses;
+import laconic.report.page.Page;
 import laconic.report.page.SeedGroup;
 import laconic.report.page.SeedMean;
 import laconic.report.page.Tables;
@@ -32,16 +34,15 @@ public final class PaperTable {
         boolean gaps = runs.stream().anyMatch(run -> run.hasValues(Column.GAP));
         boolean timed = Tables.timed(runs);
         boolean missed = runs.stream().anyMatch(run -> row(run, target) < 0);
-        double bits = runs.stream()
-                .mapToDouble(run -> run.totalBits(run.rows() - 1))
-                .max()
-                .orElse(0);
-        int power = (int) Math.max(0, Math.min(3, Math.floor(Math.log10(Math.max(1, bits)) / 3)));
+        String traffic = Page.traffic(runs);
+        double most = runs.stream().mapToDouble(run -> run.last(traffic)).max().orElse(0);
+        int power = (int) Math.max(0, Math.min(3, Math.floor(Math.log10(Math.max(1, most)) / 3)));
         double factor = Math.pow(10, 3 * power);
         int costs = timed ? 3 : 2;
         boolean ends = missed || Double.isNaN(target);
         Column last = gaps ? Column.GAP : Column.LOSS;
-        String result = gaps ? "$f(x) - f^\\star$" : "$f(x)$";
+        boolean hasScripts = runs.stream().anyMatch(Run::hasScript);
+        String result = gaps ? "$f(x) - f^\\star$" : hasScripts ? Losses.name(runs) : "$f(x)$";
         StringBuilder text = new StringBuilder("% \\usepackage{booktabs}\n")
                 .append(Latex.comment(SeedSpread.MEAN.caption(runs, (gaps && ends ? Column.GAP : Column.LOSS).key())))
                 .append("\\begin{tabular}{@{}l*{" + (costs + (ends ? 1 : 0)) + "}{@{\\quad}r}@{}}\n\\toprule\n");
@@ -51,7 +52,7 @@ public final class PaperTable {
                     + power(target) + "$}" + (ends ? " & at the end" : "") + " \\\\\n\\cmidrule(lr){2-" + (costs + 1)
                     + "}" + (ends ? "\\cmidrule(l){" + (costs + 2) + "-" + (costs + 2) + "}" : "") + "\n");
         }
-        text.append(" & rounds & " + List.of("bit", "kbit", "Mbit", "Gbit").get(power))
+        text.append(" & rounds & " + NumberText.PREFIXES[power] + Page.axis(traffic).unit())
                 .append(timed ? " & s" : "")
                 .append(ends ? " & " + result : "")
                 .append(" \\\\\n\\midrule\n");
@@ -61,7 +62,7 @@ public final class PaperTable {
             text.append(Latex.escape(group.label()));
             if (reached == own.size()) {
                 text.append(cell(own, Column.ROUND, run -> run.column(Column.ROUND)[row(run, target)]))
-                        .append(cell(own, Column.UP_BITS, run -> run.totalBits(row(run, target)) / factor));
+                        .append(cell(own, Column.UP_BITS, run -> run.column(traffic)[row(run, target)] / factor));
                 if (timed) {
                     text.append(cell(own, Column.TIME_S, run -> run.column(Column.TIME_S)[row(run, target)]));
                 }

@@ -181,10 +181,16 @@ final class LimitWatch {
                 .orElse(0);
     }
 
-    /** The link of a machine that has just returned has carried the whole model. */
-    private static boolean standsOut(LoopProgress.Line line, LoopProgress workers) {
-        return line.isWarm()
-                && line.get(Field.LINK_BUSY_SHARE) > BUSIER * workers.medianOfOthers(line, Field.LINK_BUSY_SHARE);
+    /** A busy computer blurs the times in transit, so the measured rates count, too. A machine that has just returned has fetched the model. */
+    private boolean standsOut(LoopProgress.Line line, LoopProgress workers) {
+        Host own = hosts.get(line.worker());
+        double others = hosts.values().stream()
+                .filter(host -> !host.equals(own) && Double.isFinite(host.uplink))
+                .mapToDouble(Host::uplink)
+                .min()
+                .orElse(0);
+        return MeasuredLinks.isSlow(own.uplink, others)
+                || line.isWarm() && line.get(Field.LINK_BUSY_SHARE) > BUSIER * workers.medianOfOthers(line, Field.LINK_BUSY_SHARE);
     }
 
     private static String rounded(double value) {

@@ -13,6 +13,7 @@ import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import laconic.process.Script;
@@ -46,6 +47,7 @@ public final class ModelProcesses implements AutoCloseable {
     private final ModelProcess first;
     private final TreeSet<Integer> workers = new TreeSet<>();
     private final Map<Integer, LoopVector> vectors = new HashMap<>();
+    private final Map<Integer, CompletableFuture<Void>> firstSteps = new ConcurrentHashMap<>();
     private volatile RoundSettings automatic;
     private volatile String machineName;
     private volatile Optional<ResultCopy> resultCopy = Optional.empty();
@@ -83,6 +85,11 @@ public final class ModelProcesses implements AutoCloseable {
     /** Completes with the model's description after the first process's handshake. */
     public CompletableFuture<ModelDescription> begun() {
         return first.begun();
+    }
+
+    /** Completes when a worker's script has loaded, and is asked for its first step. */
+    public CompletableFuture<Void> firstStep(int worker) {
+        return firstSteps.computeIfAbsent(worker, absent -> new CompletableFuture<>());
     }
 
     synchronized void addWorker(int worker) {

@@ -148,6 +148,10 @@ public abstract sealed class WorkerModel<R> implements Gradients, AsyncEvaluator
     }
 
     private Answer<R> ask(RequestParameters x, Ranges z) {
+        if (!asked) {
+            (model.loop() ? processes.loop(worker).script.begun() : processes.begun())
+                    .whenComplete((loaded, e) -> processes.firstStep(worker).complete(null));
+        }
         asked = true;
         Answer<R> answer = ask(round, x, z, spare == null ? null : spare.result, answers);
         spare = null;
@@ -168,9 +172,8 @@ public abstract sealed class WorkerModel<R> implements Gradients, AsyncEvaluator
             }
             int earlier = answers.size();
             Answer<R> answer = awaited && earlier == 1 ? answers.get(0) : findOrAsk.get();
-            // A served model's new request is always pending. Otherwise the script's speed would order the simulator's
-            // events.
-            awaited = !model.loop() && answers.size() > earlier || !answer.future.isDone();
+            // A new request is always pending. Otherwise the script's speed would order the simulator's events.
+            awaited = answers.size() > earlier || !answer.future.isDone();
             if (awaited) {
                 newest = answer.future;
                 return null;

@@ -224,7 +224,7 @@ public final class LoopNode extends NodeWrapper {
     public void onTimer(Timer timer, Outbox out) {
         on(out, () -> {
             if (timer.equals(TICK)) {
-                loop.onTick(nanos());
+                loop.onTick(faultNanos());
                 measures = true;
                 isMeterDue = true;
                 wakeAfter(TICK_NANOS, TICK);

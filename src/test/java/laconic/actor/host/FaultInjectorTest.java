@@ -25,7 +25,7 @@ class FaultInjectorTest {
                         + " faults.bandwidth = [{ nodes = [worker-0], rate = 3.2 kbit, way = " + way
                         + ", at = 10s, back = 20s }]";
         Experiment experiment = Experiment.parse(text, "a test", Path.of(""), List.of());
-        return InjectedFaults.of(experiment, null).of(node, 2, 0);
+        return new InjectedFaults(experiment.faults(), 1).of(node, 2, 0);
     }
 
     @Test

@@ -28,14 +28,16 @@ class LimitWatchTest {
     private int onlyHost;
     private IntUnaryOperator machineOf = worker -> worker;
     private int slowUplink = -1;
+    private int limited = -1;
 
     private List<String> causesAfter(int reports) {
         List<LoopProgress.Line> lines = new ArrayList<>();
         for (int worker = 0; worker < busy.length; worker++) {
+            double uplink = worker == slowUplink ? rate / 10 : limited < 0 || worker == limited ? rate : 10 * rate;
             watch.hear(
                     worker,
                     new WorkerNames.Name("m" + machineOf.applyAsInt(worker), null),
-                    new MeasuredLinks(rate, rate, worker == slowUplink ? rate / 10 : rate, roundTrip));
+                    new MeasuredLinks(rate, rate, uplink, roundTrip));
             lines.add(new LoopProgress.Line()
                     .set(Field.WORKER, worker)
                     .set(Field.WINDOW_S, 20)
@@ -74,6 +76,13 @@ class LimitWatchTest {
         busy = new double[] {0.1, 0.1, 0.1, 0.9};
         assertThat(causesAfter(20)).containsExactly("slow_link");
         assertThat(told.get(0).text()).contains("worker 3");
+    }
+
+    @Test
+    void aLinkThatWasMeasuredAsSlowIsNamedAlthoughAllSeemBusy() {
+        limited = 2;
+        assertThat(causesAfter(20)).containsExactly("slow_link");
+        assertThat(told.get(0).text()).contains("worker 2");
     }
 
     @Test
