@@ -12,7 +12,9 @@ from scripts import script
 
 from laconic._data import deal
 from laconic._pace.counters import Counter, Rhythm
+from laconic._pace.lanes import PASS
 from laconic._pace.multiples import Multiples
+from laconic._recovery.saved_state import first_step_of
 
 AUTO = {"delay": -1, "fragments": 2}
 
@@ -253,6 +255,33 @@ def test_a_run_goes_on_from_the_step_that_its_stop_has_announced(new_run):
     announced, run.rounds = run.workers[0].kept_step, run.rounds[:5]
     run.kill()
     assert f"The run goes on from step {announced}, in round 5." in run.start().train(1).understood
+
+
+@pytest.mark.parametrize(
+    ("scale", "current", "settled", "step"),
+    [
+        ([0, 0, 0, 1], 0, 25, 25),  # The numbers of run.steps are the steps.
+        ([1, 34, 134, 1], 1, PASS + 25, 125),  # in the second epoch of 100 batches
+        ([1, 34, 67, 0.5], 1, PASS + 24, 62),  # with two batches for each step
+        ([1, 4, 104, 1], 1, 100, 100),  # Nothing of the second epoch is settled.
+        (None, 1, PASS + 25, 135),
+    ],
+)
+def test_a_stop_names_the_first_step_that_the_model_lacks(scale, current, settled, step):
+    lanes = {lane: {"current": current, "settled": settled} for lane in range(2)}
+    saved = {"position": {"step": 135}, "scale": scale, "pace": {"lanes": lanes, "phases": {"floor": 0}}}
+    assert first_step_of(saved) == step
+
+
+def test_a_run_goes_on_from_the_state_in_its_spare_folder_and_names_the_step_of_the_stop(new_run, tmp_path):
+    spare = {"spare": str(tmp_path / "spare")}
+    run = new_run(epochs("DataLoader([0] * 100)", steps=100).replace("run.average()", "pass")).start().train(6, **spare)
+    run.request("stop", round=5, in_spare=True)
+    run.rounds = run.rounds[:5]
+    run.kill()
+    run.start().train(1, stopped=[5, 17], **spare)
+    assert sorted(each.name for each in (tmp_path / "spare").iterdir()) == ["worker-0.state-5", "worker-1.state-5"]
+    assert "The run goes on from step 17, in round 5." in run.understood and not run.warnings
 
 
 def test_a_step_that_a_break_leaves_untaken_is_not_counted(finished):

@@ -44,7 +44,8 @@ def test_a_removed_machine_is_cut_off_and_the_restarted_run_goes_on_without_it(u
 
     south.signal_family(signal.SIGSTOP)  # So only the other machines can close the connections.
     # After 4 s of silence south no longer counts as connected, so a slow remove does not say "cut off".
-    assert "the token of south is revoked" in user.run("north", "remove", "south")
+    said = user.run("north", "remove", "south")
+    assert "the token of south is revoked" in said and "spelling" not in said
     wait("the end of its connections", lambda: not ports & south.dialled_ports(), seconds=CUT_OFF_SECONDS)
     south.signal_family(signal.SIGCONT)
     await_line(south, REMOVED)

@@ -563,6 +563,9 @@ public final class Term implements StateMachine<Term.Event> {
 
     /** What continues the run. Only a stop that the keeper has recorded can be final. */
     private String advice() {
+        if (!server.isPersistent()) {
+            return "this machine has stored no state, because LACONIC_STATE is empty";
+        }
         return isByOwner && siblings.backup.isPresent() && !lacksBackup ? Backup.afterStop(job) : job.continuation();
     }
 

@@ -28,6 +28,11 @@ public interface NodeFactory extends AutoCloseable {
         return false;
     }
 
+    /** Whether a worker has a checkpoint outside its usual folder. */
+    default boolean hasSpareCheckpoint(int worker) {
+        return false;
+    }
+
     /** Whether the last checkpoint stays after the run's end. */
     default boolean keepsLastCheckpoint() {
         return false;

@@ -314,7 +314,8 @@ final class MemberActor extends AbstractBehavior<Commands.Member>
         if (host.returning()
                 && folder != null
                 && program.factory().hasLoopCheckpoints()
-                && !WorkerFolders.hasCheckpoint(folder)) {
+                && !WorkerFolders.hasCheckpoint(folder)
+                && nodes.keySet().stream().noneMatch(program.factory()::hasSpareCheckpoint)) {
             NOTICES.info(
                     "this machine has found no checkpoint of the run in {}, so it asks the others for the model",
                     folder);

@@ -39,6 +39,8 @@ import laconic.process.Scripts;
 import laconic.script.process.ModelProcesses;
 import laconic.script.process.ScriptModel;
 import laconic.script.process.child.MachineResources;
+import laconic.store.CheckpointFolders;
+import laconic.store.WorkerFolders;
 
 /**
  * An experiment that is ready to run: the problem with its data, the method, and a factory of the run's nodes. Every {@code theory} of
@@ -404,6 +406,12 @@ public final class Trial implements NodeFactory {
     @Override
     public boolean hasLoopCheckpoints() {
         return experiment.hasLoop() && (isSliced() || experiment.gossips());
+    }
+
+    @Override
+    public boolean hasSpareCheckpoint(int worker) {
+        return host.storage().disks().apply(worker) instanceof CheckpointFolders folders
+                && WorkerFolders.hasCheckpoint(folders.spare());
     }
 
     @Override

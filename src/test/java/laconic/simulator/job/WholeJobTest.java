@@ -19,7 +19,7 @@ class WholeJobTest {
 
     /** Fewer than one job in twenty has these, so only a long search must meet them. */
     private static final Set<Episode> RARE =
-            EnumSet.of(Episode.PLACE_LOST, Episode.REINSTALL, Episode.ALL_CHECKPOINTS_LOST);
+            EnumSet.of(Episode.PLACE_LOST, Episode.REFUSED_STOP, Episode.REINSTALL, Episode.ALL_CHECKPOINTS_LOST);
 
     private static final int LONG_SEARCH = 1000;
 
