@@ -118,7 +118,7 @@ public final class ExperimentKeys {
             "every",
             LocalConfig.orAuto(Kind.whole(1, Long.MAX_VALUE)),
             1L,
-            "rounds between evaluations; auto, a script's default, gives a curve of up to 100 points");
+            "rounds between evaluations; for a script by default auto, which gives a curve of up to 100 points");
     public static final Key<Boolean> SEND_MODEL = Key.optional(
             "send-model",
             Kind.flag(),

@@ -232,7 +232,7 @@ public record FaultsConfig(
     private static final Key<Origin> ORIGIN = Key.optional(
             "from",
             Kind.choice(Origin.class),
-            "the moment from which at, back and until count; by default start, when scripts may still be loading");
+            "the moment from which at, back and until count; at start, scripts may still be loading; by default start");
 
     static final List<Key<?>> KEYS = List.of(
             LOSS, DUPLICATE, REORDER, CORRUPT, DELAY, QUEUE, CRASH, PARTITION, PAUSE, SPOIL, SLOW, BANDWIDTH, DISK,

@@ -14,6 +14,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests {@code laconic compare} on the directories of scripts' runs. */
 class CompareScriptsTest {
 
+    private static final String CHOSEN = "# Laconic has chosen the whole model after every 2 steps\nlocal.steps = 2\n";
+
     @TempDir
     private Path directory;
 
@@ -35,7 +37,7 @@ class CompareScriptsTest {
     @Test
     void theAxesAreBytesAndTheTrainingLoss() throws IOException {
         Path figure = directory.resolve("figure.svg");
-        Path automatic = run("double-squeeze", "local.steps = auto", 1);
+        Path automatic = run("double-squeeze", "local.steps = auto\n" + CHOSEN, 1);
         Path preset = run("mcm", "preset = mcm, local.steps = auto", 10);
 
         Cli ran = Cli.run("compare", automatic, preset, "--figure", "loss:bytes", "--out", figure);

@@ -1,8 +1,8 @@
 package laconic.node.evaluation;
 
 /**
- * The rounds after which a run evaluates its model. The rounds of the <b>curve</b> are 0 to 10, 12 to 20 in steps of 2, 24 to 40 in steps of
- * 4, and so on. So a run of 17 rounds has 15 rows, and one of a million has 94, although nobody knows a script's length beforehand.
+ * The rounds after which a run evaluates its model. The rounds of the <b>curve</b> are 0 to 10, 12 to 20 in steps of 2, 24 to 40 in
+ * steps of 4, and so on. So a run of 17 rounds has 15 rows, and one of a million has 94, although nobody knows its length beforehand.
  *
  * @param every the rounds between two regular pauses, ≥ 1. Slices and peers pause there even without an evaluation, for checkpoints
  * @param isRegular whether each regular pause has an evaluation

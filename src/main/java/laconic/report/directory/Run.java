@@ -67,7 +67,8 @@ public record Run(
 
     /** The method as the user knows it. The automatic settings are more than the method that they run. */
     public String methodLabel() {
-        Map<String, String> keys = hasScript() ? Experiment.values(experiment) : Map.of();
+        Map<String, String> keys =
+                hasScript() ? Experiment.values(ExperimentFile.parse(experiment).experiment()) : Map.of();
         if (!"auto".equals(keys.get("local.steps")) || keys.containsKey("preset")) {
             return method;
         }

@@ -12,6 +12,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import laconic.experiment.Experiment;
+import laconic.report.directory.ExperimentFile;
 import laconic.report.directory.Run;
 
 /** Labels runs that share a name with the few settings that distinguish them. */
@@ -58,9 +59,9 @@ final class RunDifferences {
         return distinguished;
     }
 
-    /** An experiment's text without the values that notes mark as computed. */
+    /** An experiment's text without the values that notes mark as computed, and without those that the run has chosen. */
     static String withoutComputed(String experiment) {
-        return NOTED.matcher(experiment).replaceAll("");
+        return NOTED.matcher(ExperimentFile.parse(experiment).experiment()).replaceAll("");
     }
 
     private static Map<String, String> typed(Map<String, String> all) {
