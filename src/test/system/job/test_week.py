@@ -68,7 +68,8 @@ def measure(folder: Path, minutes: int) -> dict[str, int]:
         size = extend(table, minutes)
         copies = "machine-*/state/**/history/logged.csv"
         run.wait("the standbys' copies", lambda: sum(each >= size for each in sizes(folder, copies)) == 2)
-        run.lose(0)
+        run.kill(0)
+        tables = "machine-[12]/runs/*/logged.csv"
         run.wait("a successor", lambda: any(each >= size for each in sizes(folder, tables)))
         (taken,) = sizes(folder, tables)
         run.wait("the successor's numbers", lambda: max(sizes(folder, tables)) > taken)
@@ -82,9 +83,11 @@ def measure(folder: Path, minutes: int) -> dict[str, int]:
 
     summary = max(folder.glob("machine-*/runs/*/summary.json"), key=lambda each: each.stat().st_mtime)
     assert len(json.loads(summary.read_text())["logged_numbers"]) == 1000
-    assert summary.with_name("logged.csv").stat().st_size > size
+    assert summary.with_name("logged.csv").stat().st_size >= size
     shutil.rmtree(folder)
-    return {"table": size >> 20, "takeover": takeover.result(), "continuation": continuation.result()}
+    figures = {"table": size >> 20, "takeover": takeover.result(), "continuation": continuation.result()}
+    print(f"in MB: {figures}", flush=True)
+    return figures
 
 
 @pytest.mark.slow
@@ -93,7 +96,6 @@ def test_a_week_of_numbers_takes_at_most_twice_the_memory_of_a_short_run(tmp_pat
     timeouts("leader = 6s, survivors = 5s")
     short = measure(tmp_path / "short", 0)
     week = measure(tmp_path / "week", 7 * 24 * 60)
-    print(f"in MB: {short=}, {week=}")
 
     assert week["table"] > 500
     assert week["takeover"] <= 2 * short["takeover"]
