@@ -95,7 +95,7 @@ final class Noticeboard {
         if (isExcused && restarts.giveUp(worker)) {
             dealers.values().forEach(dealer -> dealer.onScriptLost(worker));
             sites.onLost(worker);
-            events.accept(new RunEvent.Remark("Worker " + worker + " waits for its script. The others train on."));
+            events.accept(new RunEvent.Remark("Worker " + worker + " has lost its script. The others train on."));
         }
         dealers.values().stream()
                 .map(Dealer::turnout)

@@ -8,8 +8,8 @@ import laconic.script.message.Note;
 /** Follows the scripts that start again, and decides when the run goes on without one. {@link laconic.script.worker.Restart} is the other end. */
 final class Restarts {
 
-    /** Rows that no other worker can train are worth a short wait. A lost machine holds up the run for longer. */
-    private static final long OWN_ROWS_NANOS = 5_000_000_000L;
+    /** Rows that no other worker can train are worth a short wait. A lost machine holds up the run for about as long. */
+    private static final long OWN_ROWS_NANOS = 8_000_000_000L;
 
     /** For each worker without a script, when the hub first heard of that. */
     private final Map<Integer, Long> since = new HashMap<>();

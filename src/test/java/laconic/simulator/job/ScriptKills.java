@@ -10,7 +10,7 @@ import java.util.SplittableRandom;
 final class ScriptKills {
 
     /** The longest time without a step of another worker. It has room for a meeting with lost messages, and for a site's long turn. */
-    private static final long PAUSE_MAX_NANOS = 15 * SECOND;
+    private static final long PAUSE_MAX_NANOS = 18 * SECOND;
 
     private static final List<Integer> LOAD_SECONDS = List.of(2, 20, 20, 130);
 
