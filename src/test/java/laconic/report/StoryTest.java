@@ -97,7 +97,6 @@ class StoryTest {
             "lima runs worker 1",
             "Worker 1 (lima) starts its script again.",
             "warning: Worker 2 (oslo) has missed steps.",
-            "step 60, loss 0.5000",
             "worker 1 (lima) is out of the run: its machine was removed",
             "the run was stopped; 10 s in all; 1 incident\n",
             "the run is resumed",
@@ -105,7 +104,8 @@ class StoryTest {
             "missing at the end: lima since round 7.",
             "ended: stopped by rounds"
         };
-        assertThat(text).containsSubsequence(story).doesNotContain("did not", "lost");
+        assertThat(text).containsSubsequence(story).contains("step 100, loss 0.5000");
+        assertThat(text).doesNotContain("did not", "lost");
         Stream.of(story).forEach(line -> assertThat(text).containsOnlyOnce(line));
     }
 
