@@ -1,5 +1,7 @@
 package laconic.command;
 
+import laconic.report.directory.RunDirectory;
+
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -77,7 +79,7 @@ final class ResumeCommand extends Subcommand {
             ResumeOverrides longer = ResumeOverrides.of(folder, changes);
             return resumeHere(longer.experiment(), folder, longer::begin);
         }
-        Experiment experiment = Experiment.read(folder.file("experiment.conf"), List.of());
+        Experiment experiment = Experiment.read(folder.file(RunDirectory.EXPERIMENT), List.of());
         if (!ClusterRun.isIn(folder)) {
             if (cluster != null) {
                 throw new BadInputException("--cluster: the run of " + directory + " was not on a cluster");

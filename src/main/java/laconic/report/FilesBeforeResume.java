@@ -1,5 +1,6 @@
 package laconic.report;
 
+
 import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
@@ -19,7 +20,7 @@ import laconic.report.directory.RunDirectory;
 final class FilesBeforeResume {
 
     private static final List<String> NAMES = List.of(
-            "experiment.conf",
+            RunDirectory.EXPERIMENT,
             "rounds.csv",
             IncidentRecord.FILE,
             ParticipationCsv.NAME,

@@ -1,5 +1,6 @@
 package laconic.report;
 
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -85,7 +86,7 @@ public final class Recorder implements Consumer<Report> {
 
     private static RoundsCsv createFiles(Path directory, Trial trial) throws IOException {
         Files.writeString(
-                directory.resolve("experiment.conf"), trial.experiment().text());
+                directory.resolve(RunDirectory.EXPERIMENT), trial.experiment().text());
         if (trial.rows().isPresent()) {
             SplitFile.write(trial.rows().orElseThrow(), directory.resolve("split.txt"));
         }

@@ -1,5 +1,6 @@
 package laconic.report;
 
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -130,7 +131,7 @@ final class ScriptRecord {
         } else if (event instanceof RunEvent.Trouble setback && !(event instanceof RunEvent.Warning)) {
             add(setback);
         } else if (event instanceof RunEvent.Chosen chosen) {
-            Path file = directory.resolve("experiment.conf");
+            Path file = directory.resolve(RunDirectory.EXPERIMENT);
             AtomicFile.write(file, ExperimentFile.parse(Files.readString(file)).textWith(chosen));
         } else if (event instanceof LoopProgress progress) {
             progressTable.add(progress);

@@ -1,5 +1,7 @@
 package laconic.command.join;
 
+import laconic.report.directory.RunDirectory;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -151,7 +153,7 @@ final class RunOptions {
         Path here = Path.of("");
         return Stream.of(Stream.of(here), entriesOf(here), entriesOf(RunFolder.RUNS))
                 .flatMap(directories -> directories)
-                .filter(directory -> Files.exists(directory.resolve("experiment.conf")))
+                .filter(directory -> Files.exists(directory.resolve(RunDirectory.EXPERIMENT)))
                 .map(directory -> directory.resolve("log.txt"))
                 .filter(Files::exists)
                 .max(Comparator.comparingLong(log -> log.toFile().lastModified()));

@@ -1,5 +1,7 @@
 package laconic.job.code;
 
+import laconic.report.directory.RunDirectory;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -41,7 +43,7 @@ final class FolderScan {
 
     /** A run directory has at least two of these. */
     private static final List<String> RUN_FILES =
-            List.of("experiment.conf", "rounds.csv", "incidents.csv", "progress.csv", "script.txt", "summary.json");
+            List.of(RunDirectory.EXPERIMENT, "rounds.csv", "incidents.csv", "progress.csv", "script.txt", "summary.json");
 
     /**
      * A file or a folder.

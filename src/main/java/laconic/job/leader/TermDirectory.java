@@ -1,5 +1,7 @@
 package laconic.job.leader;
 
+import laconic.report.directory.RunDirectory;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -135,7 +137,7 @@ public record TermDirectory(Path pointer, RunChoice choice, RowCopies rows) impl
                     server.hub().recovered(hasSurvivors));
         }
         if (!Files.exists(folder.file("rounds.csv"))) {
-            Files.writeString(folder.file("experiment.conf"), server.head().experiment());
+            Files.writeString(folder.file(RunDirectory.EXPERIMENT), server.head().experiment());
             RoundsCsv.create(folder.file("rounds.csv")).close();
         }
         new ClusterRun(server.head().session(), "laconic join").writeTo(folder);

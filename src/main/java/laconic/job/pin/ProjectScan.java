@@ -1,5 +1,7 @@
 package laconic.job.pin;
 
+import laconic.report.directory.RunDirectory;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -120,7 +122,7 @@ final class ProjectScan {
     private boolean isEnvironmentOrRun(Path folder, Set<String> names) {
         return names.contains("pyvenv.cfg")
                 || names.contains("conda-meta")
-                || names.contains("experiment.conf") && (names.contains("rounds.csv") || names.contains("script.txt"))
+                || names.contains(RunDirectory.EXPERIMENT) && (names.contains("rounds.csv") || names.contains("script.txt"))
                 || OF_RUNS.contains(nameOf(folder))
                         && project.equals(folder.getParent())
                         && !names.contains("__init__.py");

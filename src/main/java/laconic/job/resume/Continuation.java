@@ -1,5 +1,7 @@
 package laconic.job.resume;
 
+import laconic.report.directory.RunDirectory;
+
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -133,7 +135,7 @@ record Continuation(KeptRun run) {
         String experiment = adapted.text();
         ClusterMember.storeContinued(
                 run.session(), experiment, now.min(), state.server(), last, new ClusterProgram(false, true, null));
-        Files.writeString(state.folder().file("experiment.conf"), experiment);
+        Files.writeString(state.folder().file(RunDirectory.EXPERIMENT), experiment);
         RoundsCsv.create(state.folder().file("rounds.csv")).close();
         if (last != null && !adapted.gossips()) {
             ParticipationCsv.create(state.folder().file(ParticipationCsv.NAME)).close();

@@ -1,5 +1,6 @@
 package laconic.job.resume;
 
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -121,7 +122,7 @@ public record JoinState(RunFolder folder, boolean isResumed, LockFile lock) impl
                 lock.removeFolder();
             }
             if (!Files.exists(folder.file("rounds.csv"))) {
-                Files.deleteIfExists(folder.file("experiment.conf"));
+                Files.deleteIfExists(folder.file(RunDirectory.EXPERIMENT));
                 Files.deleteIfExists(folder.file("split.txt"));
                 Files.deleteIfExists(folder.file(TextLog.NAME));
                 Files.deleteIfExists(folder.file(RunDirectory.MACHINE_NAMES));
@@ -133,7 +134,7 @@ public record JoinState(RunFolder folder, boolean isResumed, LockFile lock) impl
 
     /** The stored experiment. Its last automatic choice is left out, because the run goes on choosing. */
     public Experiment experiment() {
-        Path file = folder().file("experiment.conf").toAbsolutePath();
+        Path file = folder().file(RunDirectory.EXPERIMENT).toAbsolutePath();
         try {
             return Experiment.parse(
                     ExperimentFile.parse(Files.readString(file)).experiment(),

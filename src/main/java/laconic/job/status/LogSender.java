@@ -1,5 +1,6 @@
 package laconic.job.status;
 
+
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import java.io.Closeable;
@@ -110,7 +111,7 @@ public final class LogSender implements Closeable {
 
     /** The most workers that the run can have. That is unknown until its training begins. */
     private static int places(Path directory) throws IOException {
-        Config experiment = ConfigFactory.parseString(read(directory.resolve("experiment.conf")));
+        Config experiment = ConfigFactory.parseString(read(directory.resolve(RunDirectory.EXPERIMENT)));
         return experiment.hasPath("workers") ? experiment.getInt("workers") : Integer.MAX_VALUE;
     }
 

@@ -1,5 +1,7 @@
 package laconic.job.training;
 
+import laconic.report.directory.RunDirectory;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -83,12 +85,12 @@ public final class LocalTraining {
             int code;
             try (Trial trial = training.trial(training.localScripts())) {
                 boolean hadEnded = folder.hasEnded();
-                String before = Files.readString(folder.file("experiment.conf"));
+                String before = Files.readString(folder.file(RunDirectory.EXPERIMENT));
                 preparation.make();
                 folder.migrateLoopStates();
                 code = resumed(trial);
                 if (training.wasRefused()) {
-                    AtomicFile.write(folder.file("experiment.conf"), before);
+                    AtomicFile.write(folder.file(RunDirectory.EXPERIMENT), before);
                     if (hadEnded) {
                         folder.retainFinalState();
                     }
@@ -100,7 +102,7 @@ public final class LocalTraining {
     }
 
     private int resumed(Trial trial) throws Exception {
-        try (Checkpoint checkpoint = checkpoint(folder, trial, Files.readString(folder.file("experiment.conf")))) {
+        try (Checkpoint checkpoint = checkpoint(folder, trial, Files.readString(folder.file(RunDirectory.EXPERIMENT)))) {
             // Check before any row is dropped. The run rereads the state, so that no second copy stays in memory.
             long round = checkpoint.newest().map(GlobalSnapshot::round).orElse(-1L);
             Recorder resumed = Recorder.resume(folder.path(), trial, round);

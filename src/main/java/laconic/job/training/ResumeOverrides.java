@@ -1,5 +1,7 @@
 package laconic.job.training;
 
+import laconic.report.directory.RunDirectory;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,7 +25,7 @@ public record ResumeOverrides(RunFolder folder, Experiment experiment, String te
 
     /** @throws BadInputException if the run cannot continue with these changes */
     public static ResumeOverrides of(RunFolder folder, List<String> changes) throws IOException {
-        Path conf = folder.file("experiment.conf");
+        Path conf = folder.file(RunDirectory.EXPERIMENT);
         String before = Files.readString(conf);
         Experiment old = Experiment.read(conf, List.of());
         Experiment longer = Experiment.read(conf, changes);
@@ -43,7 +45,7 @@ public record ResumeOverrides(RunFolder folder, Experiment experiment, String te
         Path temporary = folder.file("experiment.conf.tmp");
         Files.writeString(temporary, text);
         folder.reopen();
-        Files.move(temporary, folder.file("experiment.conf"), StandardCopyOption.ATOMIC_MOVE);
+        Files.move(temporary, folder.file(RunDirectory.EXPERIMENT), StandardCopyOption.ATOMIC_MOVE);
     }
 
     /** The contract that a checkpoint must have for a run of this experiment text to resume from it. */

@@ -1,5 +1,6 @@
 package laconic.job.training;
 
+
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -68,7 +69,7 @@ public record RunFolder(Path path, boolean made, boolean fresh) {
      * @throws BadInputException if it has no such run
      */
     public static RunFolder interrupted(Path path, boolean longer) {
-        if (!Files.isRegularFile(path.resolve("experiment.conf"))) {
+        if (!Files.isRegularFile(path.resolve(RunDirectory.EXPERIMENT))) {
             throw new BadInputException(path + " is not a run directory: it has no experiment.conf");
         }
         RunFolder folder = existing(path);

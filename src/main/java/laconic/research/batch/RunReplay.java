@@ -1,5 +1,6 @@
 package laconic.research.batch;
 
+
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -63,7 +64,7 @@ public final class RunReplay {
                                 + " it may only say where something is: " + String.join(", ", WHERE));
             }
         }
-        Experiment experiment = Experiment.read(directory.resolve("experiment.conf"), overrides);
+        Experiment experiment = Experiment.read(directory.resolve(RunDirectory.EXPERIMENT), overrides);
         Run run = RunDirectory.read(directory);
 
         String digest = String.valueOf(run.summary().get("digest"));
@@ -77,7 +78,7 @@ public final class RunReplay {
         if (experiment.slices() > 0) {
             throw new BadInputException(
                     directory + " is of a run in slices, which records no participation: if it had no faults, laconic"
-                            + " simulate " + directory.resolve("experiment.conf") + " computes it again");
+                            + " simulate " + directory.resolve(RunDirectory.EXPERIMENT) + " computes it again");
         }
         if (experiment.faults().serverCrashes() > 0) {
             throw new BadInputException(directory + " is of a run whose server died: which of its rounds were lost with"
