@@ -1,11 +1,5 @@
 package laconic.command;
 
-import laconic.process.PageKey;
-
-import laconic.command.join.TypedTokens;
-import laconic.network.ClusterException;
-import laconic.experiment.BadInputException;
-
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -20,14 +14,18 @@ import laconic.command.join.RemoveCommand;
 import laconic.command.join.StatusCommand;
 import laconic.command.join.StopCommand;
 import laconic.command.join.TokenCommand;
+import laconic.command.join.TypedTokens;
 import laconic.command.option.ImpliedOverrides;
 import laconic.command.rehearsal.ChildJoin;
 import laconic.command.rehearsal.TryCommand;
+import laconic.experiment.BadInputException;
 import laconic.experiment.Settings;
 import laconic.job.training.ExperimentOptions;
 import laconic.job.training.Failures;
+import laconic.network.ClusterException;
 import laconic.process.ExitCodes;
 import laconic.process.Notice;
+import laconic.process.PageKey;
 import laconic.process.Timeouts;
 import laconic.report.Version;
 import laconic.report.terminal.TerminalLog;

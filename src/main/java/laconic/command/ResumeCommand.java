@@ -1,7 +1,5 @@
 package laconic.command;
 
-import laconic.report.directory.RunDirectory;
-
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -21,6 +19,7 @@ import laconic.job.training.RunFolder;
 import laconic.job.training.ShowOptions;
 import laconic.job.training.Training;
 import laconic.process.Modules;
+import laconic.report.directory.RunDirectory;
 import laconic.report.terminal.ProgressLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

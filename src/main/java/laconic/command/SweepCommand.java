@@ -308,8 +308,7 @@ final class SweepCommand extends JsonCommand {
         if (!json && !Comparison.remark(runs).isEmpty()) {
             out.println(Comparison.remark(runs));
         }
-        String caption =
-                figure.write(runs, folder.file("figure.pdf"), remark -> err().println("warning: " + remark));
+        String caption = figure.write(runs, folder.file("figure.pdf"), remark -> err().println("warning: " + remark));
         Files.writeString(folder.file("table.tex"), PaperTable.of(runs, figure.legend()));
         Path page = folder.file("sweep.html");
         String title = folder.path().getFileName().toString();

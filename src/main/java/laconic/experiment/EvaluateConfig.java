@@ -30,7 +30,8 @@ public final class EvaluateConfig {
     /** With a number in place of {@code auto}. That was the default of a script's run up to release 88ec26c3, and stored runs have it. */
     public static Experiment regular(Experiment experiment) {
         Settings all = experiment.settings();
-        Settings evaluate = all.get(ExperimentKeys.EVALUATE).with(ExperimentKeys.EVERY, experiment.evaluateEvery(), null);
+        Settings evaluate =
+                all.get(ExperimentKeys.EVALUATE).with(ExperimentKeys.EVERY, experiment.evaluateEvery(), null);
         return experiment.with(all.with(ExperimentKeys.EVALUATE, evaluate, null));
     }
 }

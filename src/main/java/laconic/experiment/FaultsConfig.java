@@ -400,7 +400,10 @@ public record FaultsConfig(
         pauses.forEach(it -> all.add(new Fault(Fault.Kind.PAUSE, List.of(it.worker), it.atNanos, it.backNanos)));
         spoils.forEach(it -> all.add(new Fault(Fault.Kind.SPOIL, List.of(it.worker), it.atNanos, it.backNanos)));
         limits.forEach(it -> all.add(it.fault()));
-        return all.stream().distinct().sorted(Comparator.comparingLong(Fault::atNanos)).toList();
+        return all.stream()
+                .distinct()
+                .sorted(Comparator.comparingLong(Fault::atNanos))
+                .toList();
     }
 
     /** One of the {@link #timed} faults, with a limit's rates and with the clock of its times. */

@@ -187,7 +187,8 @@ public final class Hocon {
             }
         }
         if (open.peek() instanceof Open(char opening, char closing, int at)) {
-            throw new Place("", source + ", line " + at).refuse("this " + opening + " has no closing " + closing, cause);
+            throw new Place("", source + ", line " + at)
+                    .refuse("this " + opening + " has no closing " + closing, cause);
         }
     }
 

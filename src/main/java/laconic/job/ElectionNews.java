@@ -95,7 +95,8 @@ public final class ElectionNews {
                     standing.present().stream().filter(Participant::trains).count();
             return (trainers < membersMin
                             ? Roster.waiting(membersMin, (int) trainers)
-                            : Count.of(trainers, "machine") + (trainers == 1 ? " is" : " are") + " here; waiting for any others")
+                            : Count.of(trainers, "machine") + (trainers == 1 ? " is" : " are")
+                                    + " here; waiting for any others")
                     + lacking;
         }
         Set<String> voters = standing.entry().voters().present().keySet();

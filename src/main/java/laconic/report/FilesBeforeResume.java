@@ -1,6 +1,5 @@
 package laconic.report;
 
-
 import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
@@ -52,7 +51,9 @@ final class FilesBeforeResume {
             Held held = each.getValue();
             if (held == null) {
                 Files.deleteIfExists(file);
-            } else if (!Files.exists(file) || Files.size(file) != held.length || !key(file).equals(held.fileKey)) {
+            } else if (!Files.exists(file)
+                    || Files.size(file) != held.length
+                    || !key(file).equals(held.fileKey)) {
                 AtomicFile.write(file, out -> copy(held, Channels.newChannel(out)));
             }
         }

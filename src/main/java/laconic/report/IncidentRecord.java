@@ -64,7 +64,8 @@ final class IncidentRecord {
 
     /** A fault's event has the experiment's times, which may count from the first step. */
     void markFault(IncidentMark mark) throws IOException {
-        boolean isLater = trial.experiment().faults().fromFirstStep() && !mark.kind().equals(IncidentMark.FIRST_STEP);
+        boolean isLater =
+                trial.experiment().faults().fromFirstStep() && !mark.kind().equals(IncidentMark.FIRST_STEP);
         double origin = isLater ? FaultSummary.firstSteps(marks).reduce(0, (older, newer) -> newer) : 0;
         mark(new IncidentMark(mark.round(), origin + mark.timeS(), mark.kind(), mark.node()));
     }
@@ -96,10 +97,13 @@ final class IncidentRecord {
         }
         if (vacant) {
             log.add(who(incident) + " has not come yet");
-        } else if (incident.isRemoval() && workers.names().known(incident.node()).isEmpty()) {
-            log.add("no machine runs " + who(incident) + ", because one was removed"); // It may have had another number.
+        } else if (incident.isRemoval()
+                && workers.names().known(incident.node()).isEmpty()) {
+            log.add("no machine runs " + who(incident)
+                    + ", because one was removed"); // It may have had another number.
         } else if (incidents <= INCIDENTS_LOGGED) {
-            String when = String.format(Locale.ROOT, " (round %d, at %.3f s)", incident.round(), incident.nanos() / 1e9);
+            String when =
+                    String.format(Locale.ROOT, " (round %d, at %.3f s)", incident.round(), incident.nanos() / 1e9);
             log.add(workers.names().in(who(incident) + what(incident)) + when);
         } else if (incidents == INCIDENTS_LOGGED + 1) {
             log.add("further incidents are not logged");

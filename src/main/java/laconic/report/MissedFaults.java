@@ -50,7 +50,8 @@ final class MissedFaults {
         for (Fault fault : faults.timed()) {
             why(fault).ifPresent(why -> all.add(sentence(faults.describe(fault), why)));
         }
-        boolean hasOdds = !faults.odds().none() || faults.queue() > 0 || !faults.slow().isEmpty();
+        boolean hasOdds =
+                !faults.odds().none() || faults.queue() > 0 || !faults.slow().isEmpty();
         if (hasOdds && isEarly(faults.untilNanos())) {
             all.add(sentence("the messages' faults until " + Fault.time(faults.untilNanos()), early()));
         }

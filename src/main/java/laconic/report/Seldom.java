@@ -29,7 +29,8 @@ public final class Seldom {
             return false;
         }
         first = first == null ? now : first;
-        next = now.plusSeconds(Math.clamp(Duration.between(first, now).toSeconds() / PARTS, LEAST_SECONDS, MOST_SECONDS));
+        next = now.plusSeconds(
+                Math.clamp(Duration.between(first, now).toSeconds() / PARTS, LEAST_SECONDS, MOST_SECONDS));
         return true;
     }
 }

@@ -82,10 +82,7 @@ record Shortfall(
             case BROUGHT -> absences.hasFailed(node);
             case UNKNOWN -> absences.hasFailed(node) && areTooFew;
         };
-        return missing.stream()
-                .map(Report.Absent::node)
-                .filter(isLacked::test)
-                .toList();
+        return missing.stream().map(Report.Absent::node).filter(isLacked::test).toList();
     }
 
     private String ofNodes(List<Integer> nodes) {

@@ -37,7 +37,8 @@ public record TextLog(Path directory, Clock clock) {
         String line = TIME.format(time) + AFTER_TIME + inOneLine(sentence) + System.lineSeparator();
         Path file = directory.resolve(NAME);
         synchronized (TextLog.class) {
-            Files.write(file, line.getBytes(StandardCharsets.UTF_8), StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+            Files.write(
+                    file, line.getBytes(StandardCharsets.UTF_8), StandardOpenOption.CREATE, StandardOpenOption.APPEND);
             new BoundedLog(file).shorten();
         }
     }
@@ -50,7 +51,8 @@ public record TextLog(Path directory, Clock clock) {
                 new InputStreamReader(Files.newInputStream(directory.resolve(NAME)), StandardCharsets.UTF_8))) {
             for (String line = lines.readLine(); line != null && !missing.isEmpty(); line = lines.readLine()) {
                 missing.remove(line);
-                missing.remove(line.substring(Math.max(0, line.indexOf(AFTER_TIME))).strip());
+                missing.remove(
+                        line.substring(Math.max(0, line.indexOf(AFTER_TIME))).strip());
             }
         } catch (NoSuchFileException _) {
             // The user has deleted the log, so all sentences are new.

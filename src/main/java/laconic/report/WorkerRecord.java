@@ -108,15 +108,14 @@ final class WorkerRecord {
     private Optional<Report> record(int worker, Name name) throws IOException {
         Optional<Name> before = table.last(worker);
         boolean isSame = WorkersCsv.isSameMachine(before.orElse(null), name);
-        if (isReplay
-                || name.machine() == null
-                || isSame && (name.site() == null || name.equals(before.get()))) {
+        if (isReplay || name.machine() == null || isSame && (name.site() == null || name.equals(before.get()))) {
             return Optional.empty();
         }
         table.record(worker, name, seconds);
         String now = name.machine() + (name.site() == null ? "" : ", the site " + name.site() + ",");
         Optional<String> former = before.filter(any -> !isSame).map(Name::machine);
-        log.add(now + " runs worker " + worker + former.map(it -> ", which " + it + " had before").orElse(""));
+        log.add(now + " runs worker " + worker
+                + former.map(it -> ", which " + it + " had before").orElse(""));
         return former.map(it -> new Report.Script(
                 worker,
                 0,

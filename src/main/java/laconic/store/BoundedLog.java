@@ -117,7 +117,8 @@ public final class BoundedLog {
             from += file.write(block, from - shift);
         }
         file.truncate(from - shift);
-        places.forEach(place -> place.offset = place.offset >= tail ? place.offset - shift : Math.min(place.offset, head));
+        places.forEach(
+                place -> place.offset = place.offset >= tail ? place.offset - shift : Math.min(place.offset, head));
     }
 
     private static ByteBuffer read(FileChannel file, long from) throws IOException {

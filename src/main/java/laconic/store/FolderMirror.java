@@ -179,7 +179,9 @@ public final class FolderMirror {
 
         private static void append(Change change) throws IOException {
             try (FileChannel file = FileChannel.open(change.file, StandardOpenOption.WRITE)) {
-                Files.copy(change.arrived, Channels.newOutputStream(file.truncate(change.offset).position(change.offset)));
+                Files.copy(
+                        change.arrived,
+                        Channels.newOutputStream(file.truncate(change.offset).position(change.offset)));
             }
             Files.delete(change.arrived);
         }

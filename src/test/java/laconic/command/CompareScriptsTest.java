@@ -49,7 +49,15 @@ class CompareScriptsTest {
                 .contains("total bytes (MB)", "training loss", "automatic settings")
                 .doesNotContain("f(x)", "double-squeeze");
 
-        Cli.run("compare", automatic, preset, "--figure", "loss:bytes", "--out", figure, "--legend=double-squeeze=Ours");
+        Cli.run(
+                "compare",
+                automatic,
+                preset,
+                "--figure",
+                "loss:bytes",
+                "--out",
+                figure,
+                "--legend=double-squeeze=Ours");
         assertThat(figure).content().contains("Ours");
     }
 

@@ -162,10 +162,9 @@ class ScriptMistakesTest {
         Cli ran = run(script("x.any()", mistake));
 
         String failed = "in round 1, " + sentence;
-        String warning = (code == 1
-                        ? "Worker 0 had no answer in round 1: " + sentence
-                        : "The run did not finish: " + failed)
-                + ".";
+        String warning =
+                (code == 1 ? "Worker 0 had no answer in round 1: " + sentence : "The run did not finish: " + failed)
+                        + ".";
         assertThat(ran.code()).isEqualTo(code);
         if (code == 1) {
             assertThat(ran.out()).contains("diverged: in round 1 only 0 of 1 workers had a finite gradient in");

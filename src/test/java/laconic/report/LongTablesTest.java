@@ -65,7 +65,13 @@ class LongTablesTest {
         String java = ProcessHandle.current().info().command().orElseThrow();
         String classes = System.getProperty("java.class.path");
         Process small = new ProcessBuilder(
-                        java, "-Xmx32m", "-XX:+UseSerialGC", "-cp", classes, getClass().getName(), directory.toString())
+                        java,
+                        "-Xmx32m",
+                        "-XX:+UseSerialGC",
+                        "-cp",
+                        classes,
+                        getClass().getName(),
+                        directory.toString())
                 .redirectErrorStream(true)
                 .start();
         String printed = small.inputReader().readAllAsString();
@@ -105,6 +111,9 @@ class LongTablesTest {
                 .forEach(round -> past.add(new Row().set(Column.ROUND, round).set(Column.LOSS, Math.abs(round - 123))));
 
         assertThat(past.all()).hasSizeLessThan(21_000);
-        assertThat(past.all().stream().map(Row::round).toList()).isSorted().contains(123L).endsWith(49_999L);
+        assertThat(past.all().stream().map(Row::round).toList())
+                .isSorted()
+                .contains(123L)
+                .endsWith(49_999L);
     }
 }

@@ -66,8 +66,7 @@ class ScriptRecordTest {
         record(CHOICE, "# Laconic has chosen all\nlocal { steps = 4 }\nmethod { type = gd }\n", newest);
 
         assertThat(file("experiment.conf")).isEqualTo(trial.experiment().text() + newest);
-        assertThat(file("log.txt"))
-                .contains("  Laconic has chosen all", "  Laconic has chosen <1/10> for $1");
+        assertThat(file("log.txt")).contains("  Laconic has chosen all", "  Laconic has chosen <1/10> for $1");
         assertThat(file("report.html"))
                 .contains(">Laconic has chosen &lt;1/10&gt; for $1</p>")
                 .doesNotContain("chosen all");

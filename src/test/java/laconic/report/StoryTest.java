@@ -52,7 +52,8 @@ class StoryTest {
     private static Report progress(int seconds, int step, int... steps) {
         StringBuilder lines = new StringBuilder();
         for (int worker = 0; worker < steps.length; worker++) {
-            lines.append("%d,%d,%d,,,,0.5,,,1,%s,0,0,0,10,,,0.5\n".formatted(seconds, worker, step, steps[worker] / 10.0));
+            lines.append(
+                    "%d,%d,%d,,,,0.5,,,1,%s,0,0,0,10,,,0.5\n".formatted(seconds, worker, step, steps[worker] / 10.0));
         }
         return event(3, LoopProgress.parse(lines.toString()));
     }

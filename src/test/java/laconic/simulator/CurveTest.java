@@ -159,7 +159,11 @@ class CurveTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"stop { rounds = 900, gap = 0.05 }", "stop { rounds = 900, metric = \"highest loss\", patience = 2 }"})
+    @ValueSource(
+            strings = {
+                "stop { rounds = 900, gap = 0.05 }",
+                "stop { rounds = 900, metric = \"highest loss\", patience = 2 }"
+            })
     void theCurveDoesNotEndARunSooner(String stop) {
         History curve = simulated(stop);
         History regular = simulated(stop + "\nevaluate.every = 50");

@@ -64,6 +64,13 @@ class GossipReturnTest {
         return seed % 3 == 2
                 ? new DPsgd(starts, t -> 0.05, DPsgd.Order.COMBINE_THEN_ADAPT, false)
                 : new ChocoSgd(
-                        starts, t -> 0.05, 0.2, new TopK(Size.count(2)), ChocoSgd.Order.values()[seed % 3], 0, false, 0);
+                        starts,
+                        t -> 0.05,
+                        0.2,
+                        new TopK(Size.count(2)),
+                        ChocoSgd.Order.values()[seed % 3],
+                        0,
+                        false,
+                        0);
     }
 }

@@ -237,8 +237,7 @@ enum Mutant {
     SCALE_NOT_TAKEN("node/gossip/TickingEdge.java", "epoch.scale() * mixing", "mixing"),
     OLD_PROCESS_COUNTS("node/gossip/Coordinator.java", "newest[peer] = process;", ""),
     REPLACED_PROCESS_NOT_LOST("node/gossip/Coordinator.java", "lose(peer, \"a new process stands for it\", out);", ""),
-    RETURN_WITHOUT_A_MARK(
-            "node/gossip/CoordinatorNode.java", "members.get(i) && isAbsent(i)", "false"),
+    RETURN_WITHOUT_A_MARK("node/gossip/CoordinatorNode.java", "members.get(i) && isAbsent(i)", "false"),
     RETURN_KEEPS_WHAT_HAD_ARRIVED("node/gossip/TickingEdge.java", "            arrived.clear();\n", ""),
     RETURN_KEEPS_ITS_VERSION("node/gossip/PeerNode.java", "own.renumber(tick);\n            phase", "phase"),
     RETURN_WITHOUT_RECALL(

@@ -1,7 +1,5 @@
 package laconic.actor.host;
 
-import laconic.process.PageKey;
-
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.BitSet;
@@ -20,6 +18,7 @@ import laconic.node.Durable;
 import laconic.node.Node;
 import laconic.node.NodeFactory;
 import laconic.node.Report;
+import laconic.process.PageKey;
 import laconic.report.metrics.RunOutline;
 import laconic.store.RunHead;
 import laconic.store.RunLog;

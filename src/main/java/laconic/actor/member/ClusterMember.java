@@ -139,7 +139,7 @@ public final class ClusterMember {
                 () -> scrapes.serve(metrics::scrape),
                 () -> membership != null && membership.isReady(),
                 page.contents(assembler.jobPage()),
- assembler.pageKey());
+                assembler.pageKey());
     }
 
     /** For a server: the run that it has started last. */
@@ -231,7 +231,9 @@ public final class ClusterMember {
         String bound = config.metrics().host();
         String own = config.endpoint() == null ? config.host() : ThisHost.name();
         String host = bound.equals("0.0.0.0") ? own : bound;
-        return Optional.ofNullable(server).map(it -> "http://" + host + ":" + it.port() + assembler.pageKey().path());
+        return Optional.ofNullable(server)
+                .map(it ->
+                        "http://" + host + ":" + it.port() + assembler.pageKey().path());
     }
 
     private synchronized void enter() throws ClusterException {

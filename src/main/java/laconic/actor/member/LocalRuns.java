@@ -103,7 +103,9 @@ record LocalRuns(Supplier<Membership> membership, Program.Assembler assembler, P
 
     private static void replay(ReportHistory history, FrameCodec codec, StoredModels models, Consumer<Report> recorder)
             throws IOException {
-        for (RunLog.LogRecord one = history.next(); one != null; one = one.done() == RunLog.END ? null : history.next()) {
+        for (RunLog.LogRecord one = history.next();
+                one != null;
+                one = one.done() == RunLog.END ? null : history.next()) {
             Optional.ofNullable(ServerModels.completed(PersistentRun.decoded(codec, one), models))
                     .ifPresent(recorder);
         }

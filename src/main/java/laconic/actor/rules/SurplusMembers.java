@@ -39,7 +39,8 @@ final class SurplusMembers<M> {
 
     void refuseAll() {
         for (M member : surplus) {
-            effects.notice(effects.nameOf(name.apply(member)) + " is refused: the run has its " + Count.of(most, "machine"));
+            effects.notice(
+                    effects.nameOf(name.apply(member)) + " is refused: the run has its " + Count.of(most, "machine"));
             roster.decline(member);
             refused.add(member);
             refuse(member);

@@ -1,7 +1,5 @@
 package laconic.actor.web;
 
-import laconic.process.PageKey;
-
 import com.sun.net.httpserver.HttpExchange;
 import java.util.List;
 import java.util.Map;
@@ -9,6 +7,7 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import laconic.actor.web.WebServer.Answer;
+import laconic.process.PageKey;
 
 /**
  * Serves a member's HTTP routes: {@code /metrics} for Prometheus, the health checks {@code /alive} and {@code /ready}, and the live

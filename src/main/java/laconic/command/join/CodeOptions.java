@@ -1,8 +1,6 @@
 package laconic.command.join;
 
 import java.nio.file.Files;
-import laconic.job.training.ExperimentOptions;
-
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,6 +8,7 @@ import java.util.Optional;
 import laconic.experiment.BadInputException;
 import laconic.job.Attempts;
 import laconic.job.setup.JoinMembers;
+import laconic.job.training.ExperimentOptions;
 import picocli.CommandLine.Option;
 
 /** The options of {@code laconic join} with which a project travels. */
@@ -76,8 +75,9 @@ final class CodeOptions {
     /** @param file as a machine with a token has typed it; null for none */
     static void requireOwnScript(String file) {
         if (file != null && ExperimentOptions.isScript(file) && !Files.exists(Path.of(file))) {
-            throw new BadInputException(file + " does not exist; copy it here, or, if the first machine has --share-code, write "
-                    + ACCEPT + " in its place");
+            throw new BadInputException(
+                    file + " does not exist; copy it here, or, if the first machine has --share-code, write " + ACCEPT
+                            + " in its place");
         }
     }
 

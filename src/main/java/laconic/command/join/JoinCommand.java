@@ -1,6 +1,5 @@
 package laconic.command.join;
 
-
 import java.io.IOException;
 import java.net.BindException;
 import java.net.DatagramSocket;
@@ -27,8 +26,8 @@ import laconic.experiment.FaultsConfig;
 import laconic.experiment.Topologies;
 import laconic.job.Attempts;
 import laconic.job.AttemptsPort;
-import laconic.job.Failure;
 import laconic.job.Ending;
+import laconic.job.Failure;
 import laconic.job.Job;
 import laconic.job.MemberRange;
 import laconic.job.code.LocalAttempts;
@@ -449,7 +448,8 @@ public final class JoinCommand extends Subcommand {
             out().println("On each other machine, run:");
             String words = code.shares ? CodeOptions.ACCEPT : asked.wordsOfOthers();
             // As an option, the token would be in the list of processes, which all users of a computer can read.
-            out().println(("  " + JoinPlace.TOKEN_VARIABLE + "=" + token.text() + " laconic join " + words).stripTrailing());
+            out().println(("  " + JoinPlace.TOKEN_VARIABLE + "=" + token.text() + " laconic join " + words)
+                    .stripTrailing());
             out().flush();
         }
     }

@@ -42,8 +42,7 @@ final class JoinPlace {
     @Option(
             names = "--token",
             paramLabel = "TOKEN",
-            description =
-                    "On every other machine: what the first has printed. LACONIC_TOKEN does the same.")
+            description = "On every other machine: what the first has printed. LACONIC_TOKEN does the same.")
     private String token;
 
     @Option(

@@ -1,7 +1,5 @@
 package laconic.command.join;
 
-import laconic.report.directory.RunDirectory;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,6 +17,7 @@ import laconic.network.ClusterException;
 import laconic.network.auth.Invitation;
 import laconic.network.auth.Token;
 import laconic.network.call.Caller;
+import laconic.report.directory.RunDirectory;
 import laconic.report.terminal.RemoteProgress;
 import laconic.store.CheckedFile;
 import picocli.CommandLine.Mixin;
@@ -30,10 +29,7 @@ final class RunOptions {
     @Mixin
     InvitationOptions invitation;
 
-    @Option(
-            names = "--token",
-            paramLabel = "TOKEN",
-            description = "Any token of the run. LACONIC_TOKEN does the same.")
+    @Option(names = "--token", paramLabel = "TOKEN", description = "Any token of the run. LACONIC_TOKEN does the same.")
     private String token;
 
     /** @param deed completes "only the run's owner may" */

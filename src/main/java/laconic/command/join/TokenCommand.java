@@ -1,10 +1,9 @@
 package laconic.command.join;
 
-import laconic.experiment.BadInputException;
-import laconic.job.status.LeaderSearch;
-
 import java.io.IOException;
 import laconic.command.option.Subcommand;
+import laconic.experiment.BadInputException;
+import laconic.job.status.LeaderSearch;
 import laconic.network.ClusterException;
 import laconic.network.call.Caller;
 import laconic.process.ExitCodes;

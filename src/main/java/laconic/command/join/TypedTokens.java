@@ -33,7 +33,8 @@ public final class TypedTokens {
                 continue;
             }
             if (!isValue && !word.startsWith(OPTION + "=")) {
-                throw misplaced(word.startsWith(OPTION) ? "is not parted from --token by a plain space" : "lacks --token");
+                throw misplaced(
+                        word.startsWith(OPTION) ? "is not parted from --token by a plain space" : "lacks --token");
             }
             Token.parse(isValue ? word : word.substring(OPTION.length() + 1));
         }

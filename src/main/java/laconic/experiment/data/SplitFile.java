@@ -43,7 +43,8 @@ public final class SplitFile {
             throw new DataException(file + " cannot be read; it must be a text file with a line for each worker");
         }
         if (lines.size() != workers) {
-            throw new DataException(file + " has " + Count.of(lines.size(), "line") + " for " + Count.of(workers, "worker"));
+            throw new DataException(
+                    file + " has " + Count.of(lines.size(), "line") + " for " + Count.of(workers, "worker"));
         }
         int[] owners = new int[count];
         List<int[]> rows = new ArrayList<>();

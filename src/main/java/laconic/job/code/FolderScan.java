@@ -1,7 +1,5 @@
 package laconic.job.code;
 
-import laconic.report.directory.RunDirectory;
-
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -23,6 +21,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import laconic.report.directory.RunDirectory;
 
 /**
  * Knows a project's files by their names and attributes, and what holds each of them back.
@@ -42,8 +41,8 @@ final class FolderScan {
     private static final Set<String> INSTALLED = Set.of(FileNames.BYTECODE_FOLDER, "site-packages", "node_modules");
 
     /** A run directory has at least two of these. */
-    private static final List<String> RUN_FILES =
-            List.of(RunDirectory.EXPERIMENT, "rounds.csv", "incidents.csv", "progress.csv", "script.txt", "summary.json");
+    private static final List<String> RUN_FILES = List.of(
+            RunDirectory.EXPERIMENT, "rounds.csv", "incidents.csv", "progress.csv", "script.txt", "summary.json");
 
     /**
      * A file or a folder.

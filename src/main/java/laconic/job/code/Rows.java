@@ -67,7 +67,8 @@ final class Rows {
                     + "|monitor|threshold|init|use|debug|verbose|output|log|eval|task|version|description|distribution|value|target");
 
     /** Long lists that no site's rows are called. */
-    private static final Pattern LONG_LIST = words("module|milestone|layer|classes|class.name|feature|column|dim|size|token|channel");
+    private static final Pattern LONG_LIST =
+            words("module|milestone|layer|classes|class.name|feature|column|dim|size|token|channel");
 
     private static final Pattern PERSONAL = words(
             "age|sex|gender|dob|birth|birthday|birthdate|ssn|mrn|iban|email|phone|salary|income|diagnosis|diagnoses"

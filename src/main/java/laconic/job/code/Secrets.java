@@ -115,12 +115,11 @@ final class Secrets {
             "://");
 
     /** A string in triple quotes that begins a file or a block. */
-    private static final Pattern DOCSTRING = Pattern.compile(
-            "((?:\\A|:[ \\t\\r]*+\\n)\\s*+(?:#.*+\\s*+)*+)[rR]?(\"{3}|'{3})(?s:(.*?))\\2");
+    private static final Pattern DOCSTRING =
+            Pattern.compile("((?:\\A|:[ \\t\\r]*+\\n)\\s*+(?:#.*+\\s*+)*+)[rR]?(\"{3}|'{3})(?s:(.*?))\\2");
 
     /** No password of an example, such as {@code hunter2}, has so many digits and letters. */
-    private static final Pattern UNLIKE_EXAMPLE =
-            Pattern.compile("\\b(?=\\w*?\\d)(?=\\w*?[A-Za-z])[A-Za-z0-9]{12}");
+    private static final Pattern UNLIKE_EXAMPLE = Pattern.compile("\\b(?=\\w*?\\d)(?=\\w*?[A-Za-z])[A-Za-z0-9]{12}");
 
     /** {@link #KEY} is slow, and is tried only around these words. */
     private static final List<String> KEY_WORDS = List.of("passw", "key", "secret", "token");

@@ -66,7 +66,10 @@ final class Attendance {
 
     private Optional<String> tagOf(String member) {
         here();
-        return seen.values().stream().filter(each -> each.has(member)).findFirst().map(Attendee::tag);
+        return seen.values().stream()
+                .filter(each -> each.has(member))
+                .findFirst()
+                .map(Attendee::tag);
     }
 
     private boolean isOfRemoved(String tag) {

@@ -83,8 +83,8 @@ final class ServerScripts {
     private Optional<KeptAtStop> commonCheckpoint(boolean mayRefuse) {
         hub.ifPresent(each -> each.expectStop(true));
         boolean asksHub = hub.filter(LoopHub::isRunning).isPresent();
-        Optional<TrainingLoop> here = own.flatMap(
-                        workers -> workers.loops().filter(TrainingLoop::takesPart).findFirst())
+        Optional<TrainingLoop> here = own.flatMap(workers ->
+                        workers.loops().filter(TrainingLoop::takesPart).findFirst())
                 .filter(any -> besideServer().isPresent() || !asksHub);
         if (here.isPresent()) {
             return Optional.ofNullable(here.get().checkpointAll(mayRefuse).join())

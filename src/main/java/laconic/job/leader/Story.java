@@ -128,7 +128,8 @@ final class Story {
             }
         }
         for (String name : List.copyOf(present)) {
-            if (!name.equals(leader) && here.stream().noneMatch(each -> each.name().equals(name))) {
+            if (!name.equals(leader)
+                    && here.stream().noneMatch(each -> each.name().equals(name))) {
                 present.remove(name);
                 if (!access.removed().contains(name)) {
                     write(line(name + " is no longer connected"));

@@ -1,7 +1,5 @@
 package laconic.job.leader;
 
-import laconic.report.directory.RunDirectory;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,6 +21,7 @@ import laconic.job.training.RunFolder;
 import laconic.node.event.Count;
 import laconic.report.Recorder;
 import laconic.report.directory.RoundsCsv;
+import laconic.report.directory.RunDirectory;
 import laconic.store.CheckedFile;
 import laconic.store.FolderProbe;
 import laconic.store.RunLog;
@@ -137,7 +136,8 @@ public record TermDirectory(Path pointer, RunChoice choice, RowCopies rows) impl
                     server.hub().recovered(hasSurvivors));
         }
         if (!Files.exists(folder.file("rounds.csv"))) {
-            Files.writeString(folder.file(RunDirectory.EXPERIMENT), server.head().experiment());
+            Files.writeString(
+                    folder.file(RunDirectory.EXPERIMENT), server.head().experiment());
             RoundsCsv.create(folder.file("rounds.csv")).close();
         }
         new ClusterRun(server.head().session(), "laconic join").writeTo(folder);

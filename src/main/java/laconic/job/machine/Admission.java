@@ -105,8 +105,16 @@ final class Admission {
         }
         Optional<Consumer<String>> leader = endpoint.map(
                 any -> cause -> network.reportRefusal(identity.stored().id(), cause));
-        JoinWorkers program =
-                new JoinWorkers(agreed, members, new JoinWorkers.Setting(isFirst, ofScripts, this::host, leader, results, request.choice().parent()));
+        JoinWorkers program = new JoinWorkers(
+                agreed,
+                members,
+                new JoinWorkers.Setting(
+                        isFirst,
+                        ofScripts,
+                        this::host,
+                        leader,
+                        results,
+                        request.choice().parent()));
         if (network instanceof LinkNetwork) {
             program.identify(identity.stored().id());
         }

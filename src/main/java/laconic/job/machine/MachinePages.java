@@ -1,7 +1,5 @@
 package laconic.job.machine;
 
-import laconic.process.PageKey;
-
 import com.sun.net.httpserver.HttpExchange;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -22,6 +20,7 @@ import laconic.job.setup.JoinMembers;
 import laconic.job.status.Contact;
 import laconic.network.ClusterException;
 import laconic.network.socket.HostPort;
+import laconic.process.PageKey;
 import laconic.report.Version;
 import laconic.report.metrics.LeadMetrics;
 import laconic.store.ThisHost;
@@ -59,7 +58,8 @@ record MachinePages(
                     new MachinePages(lead, isReady, member, new LivePage("machine", Version.text()).contents(job));
             WebServer server = new WebServer(new InetSocketAddress(at.host(), at.port()), null, pages);
             String host = at.isWildcard() ? ThisHost.name() : at.host();
-            String address = "http://" + new HostPort(host, server.port()) + PageKey.ofProcess().path();
+            String address = "http://" + new HostPort(host, server.port())
+                    + PageKey.ofProcess().path();
             notices.accept("this machine's page is at " + address);
             Contact.publishPage(address);
             return Optional.of(server);
@@ -73,6 +73,7 @@ record MachinePages(
         MemberPages own = member.get()
                 .map(ClusterMember::pages)
                 .orElseGet(() -> new MemberPages(() -> "", isReady, beforeMember));
-        return new MemberPages(() -> own.metrics().get() + lead.scrape(), isReady, own.contents(), PageKey.ofProcess()).answer(request);
+        return new MemberPages(() -> own.metrics().get() + lead.scrape(), isReady, own.contents(), PageKey.ofProcess())
+                .answer(request);
     }
 }

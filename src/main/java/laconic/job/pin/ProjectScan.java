@@ -1,7 +1,5 @@
 package laconic.job.pin;
 
-import laconic.report.directory.RunDirectory;
-
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -19,6 +17,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import laconic.process.Pin;
+import laconic.report.directory.RunDirectory;
 
 /** Finds a project's Python files and small settings files. It ends soon in any folder, also beside a million files of data. */
 final class ProjectScan {
@@ -122,7 +121,8 @@ final class ProjectScan {
     private boolean isEnvironmentOrRun(Path folder, Set<String> names) {
         return names.contains("pyvenv.cfg")
                 || names.contains("conda-meta")
-                || names.contains(RunDirectory.EXPERIMENT) && (names.contains("rounds.csv") || names.contains("script.txt"))
+                || names.contains(RunDirectory.EXPERIMENT)
+                        && (names.contains("rounds.csv") || names.contains("script.txt"))
                 || OF_RUNS.contains(nameOf(folder))
                         && project.equals(folder.getParent())
                         && !names.contains("__init__.py");

@@ -1,7 +1,5 @@
 package laconic.job.resume;
 
-import laconic.report.directory.RunDirectory;
-
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -22,6 +20,7 @@ import laconic.job.training.ClusterRun;
 import laconic.job.training.ExperimentOptions;
 import laconic.report.directory.ParticipationCsv;
 import laconic.report.directory.RoundsCsv;
+import laconic.report.directory.RunDirectory;
 import laconic.store.WorkerFolders;
 
 /**

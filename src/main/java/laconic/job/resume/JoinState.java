@@ -1,6 +1,5 @@
 package laconic.job.resume;
 
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

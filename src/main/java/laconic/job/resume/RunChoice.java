@@ -79,7 +79,8 @@ public record RunChoice(WorkerFolders folders, Path runs, Path out, boolean anew
                 }
             } else if (continues ? continuation.run().equals(kept) : out != null || !isUnused) {
                 String sentence = "continuing the run in " + each.path() + "; --new would begin another";
-                boolean becomesFirst = continues && (isUnused || !each.record().command().continues());
+                boolean becomesFirst =
+                        continues && (isUnused || !each.record().command().continues());
                 return new Meant(
                         asked,
                         continuation,

@@ -1,7 +1,5 @@
 package laconic.job.setup;
 
-import laconic.process.PageKey;
-
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -25,6 +23,7 @@ import laconic.method.GossipMethod;
 import laconic.network.routing.Endpoint;
 import laconic.network.routing.ServerEndpoint;
 import laconic.node.ScriptQuestion;
+import laconic.process.PageKey;
 import laconic.process.Scripts;
 import laconic.report.Recorder;
 import laconic.report.metrics.RunOutline;

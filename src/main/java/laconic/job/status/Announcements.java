@@ -47,7 +47,8 @@ public final class Announcements {
     public synchronized Map<String, String> recent() {
         Map<String, String> works = new TreeMap<>();
         long now = System.nanoTime();
-        newest.forEach((machine, word) -> works.compute(machine, (same, none) -> now - word.heard > RECENT ? null : word.work));
+        newest.forEach((machine, word) ->
+                works.compute(machine, (same, none) -> now - word.heard > RECENT ? null : word.work));
         return works;
     }
 

@@ -1,6 +1,5 @@
 package laconic.job.status;
 
-
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import java.io.Closeable;

@@ -131,7 +131,8 @@ public record RunStatus(
         return named.stream()
                 .flatMap(each -> each.workers.stream())
                 .findFirst()
-                .orElseThrow(() -> new BadInputException(wanted + " has no worker now; laconic status shows its state"));
+                .orElseThrow(
+                        () -> new BadInputException(wanted + " has no worker now; laconic status shows its state"));
     }
 
     public static RunStatus read(InputStream in) throws IOException {

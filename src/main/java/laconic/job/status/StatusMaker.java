@@ -149,7 +149,8 @@ public record StatusMaker(
             }
         }
         preparing.forEach((machine, work) -> {
-            if (!removed.contains(machine) && all.stream().noneMatch(each -> each.name().equals(machine))) {
+            if (!removed.contains(machine)
+                    && all.stream().noneMatch(each -> each.name().equals(machine))) {
                 List<Integer> workers = Objects.requireNonNullElse(lost.remove(machine), List.of());
                 all.add(absent(machine, workers, Presence.PREPARING, work, run));
             }

@@ -47,7 +47,8 @@ public final class StatusText {
         add(lines, "page", page.orElse(null), text -> text);
         add(lines, "limit", status.limit(), text -> text);
         add(lines, "removed", status.removed().isEmpty() ? null : status.removed(), names -> String.join(", ", names));
-        status.machines().forEach(each -> add(lines, each.state().word(), each.cause(), cause -> each.name() + ": " + cause));
+        status.machines()
+                .forEach(each -> add(lines, each.state().word(), each.cause(), cause -> each.name() + ": " + cause));
         status.warnings().stream()
                 .skip(Math.max(0, status.warnings().size() - WARNINGS_MAX))
                 .forEach(warning -> add(lines, "warning", warning, text -> text));

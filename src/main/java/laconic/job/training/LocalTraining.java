@@ -1,7 +1,5 @@
 package laconic.job.training;
 
-import laconic.report.directory.RunDirectory;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -18,6 +16,7 @@ import laconic.node.Report;
 import laconic.node.Row;
 import laconic.report.Recorder;
 import laconic.report.directory.AtomicFile;
+import laconic.report.directory.RunDirectory;
 import laconic.store.Checkpoint;
 
 /** A {@link Training} whose nodes all run in this JVM, with checkpoints in the run directory. */
@@ -102,7 +101,8 @@ public final class LocalTraining {
     }
 
     private int resumed(Trial trial) throws Exception {
-        try (Checkpoint checkpoint = checkpoint(folder, trial, Files.readString(folder.file(RunDirectory.EXPERIMENT)))) {
+        try (Checkpoint checkpoint =
+                checkpoint(folder, trial, Files.readString(folder.file(RunDirectory.EXPERIMENT)))) {
             // Check before any row is dropped. The run rereads the state, so that no second copy stays in memory.
             long round = checkpoint.newest().map(GlobalSnapshot::round).orElse(-1L);
             Recorder resumed = Recorder.resume(folder.path(), trial, round);

@@ -1,7 +1,5 @@
 package laconic.job.training;
 
-import laconic.report.directory.RunDirectory;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,6 +13,7 @@ import laconic.experiment.Experiment;
 import laconic.experiment.trial.ResumeRules;
 import laconic.node.GlobalSnapshot;
 import laconic.report.directory.ExperimentFile;
+import laconic.report.directory.RunDirectory;
 import laconic.store.Checkpoint;
 
 /** Applies the overrides of {@code laconic resume --set}, such as a later {@code stop.rounds}, to an existing run directory. */

@@ -289,16 +289,18 @@ public final class ElectionLinks {
 
     /** Only a new heartbeat shows that the other machine lives. It may be this machine's earlier process, with a lost disk. */
     private void warnOfNamesake(String machine, Caller caller) {
-        caller.pass.provenName().ifPresent(name -> callers.forEach((other, known) -> {
-            if (!other.equals(machine) && known.pass.provenName().equals(Optional.of(name))) {
-                known.channel.isHeardWithin(SIGN_OF_LIFE_NANOS).thenAccept(lives -> {
-                    if (lives && namesakes.add(name)) {
-                        notices.accept("warning: two machines use the token of " + name + ", at " + known.host
-                                + " and " + caller.host + "; laconic remove " + name + " would end both");
+        caller.pass
+                .provenName()
+                .ifPresent(name -> callers.forEach((other, known) -> {
+                    if (!other.equals(machine) && known.pass.provenName().equals(Optional.of(name))) {
+                        known.channel.isHeardWithin(SIGN_OF_LIFE_NANOS).thenAccept(lives -> {
+                            if (lives && namesakes.add(name)) {
+                                notices.accept("warning: two machines use the token of " + name + ", at " + known.host
+                                        + " and " + caller.host + "; laconic remove " + name + " would end both");
+                            }
+                        });
                     }
-                });
-            }
-        }));
+                }));
     }
 
     /** A voter's identity begins with its name. Under a fixed leader an identity outlives its name, and has no vote. */

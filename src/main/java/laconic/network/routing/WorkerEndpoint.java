@@ -53,7 +53,6 @@ public final class WorkerEndpoint extends Endpoint {
 
     private static final String MOVED = "the lead has moved";
 
-
     private final ProxySettings proxies;
     private final Consumer<String> notices;
     private final CompletableFuture<Welcome> welcome = new CompletableFuture<>();

@@ -72,7 +72,8 @@ public final class Hub {
 
     public void save(StateWriter out) {
         // A run that goes on drops a last row outside the schedule. It needs that row again if its scripts end at once.
-        boolean isDropped = finished && cause.isByLeaving() && !schedule.cadence().includes(evaluated);
+        boolean isDropped =
+                finished && cause.isByLeaving() && !schedule.cadence().includes(evaluated);
         out.number(isDropped ? -1 : evaluated);
     }
 

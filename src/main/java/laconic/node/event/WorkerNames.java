@@ -54,7 +54,8 @@ public record WorkerNames(Map<Integer, Name> byWorker) implements RunEvent {
     /** For a curve or a row: the name, with the number only if the name has several workers. Without a name it is "worker 1". */
     public String label(int worker) {
         Optional<String> name = known(worker);
-        long alike = byWorker.keySet().stream().map(this::known).filter(name::equals).count();
+        long alike =
+                byWorker.keySet().stream().map(this::known).filter(name::equals).count();
         return name.filter(any -> alike == 1).orElse("worker " + withNumber(worker));
     }
 

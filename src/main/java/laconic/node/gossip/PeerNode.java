@@ -434,7 +434,10 @@ public sealed class PeerNode extends Peer<TickingEdge> permits LoopPeerNode {
             proceed(out);
         } else if (phase == Phase.EXCHANGING) {
             if (isLate(out)) {
-                incident(Report.Incident.Kind.ASKED_AGAIN, "a neighbour's update is late, so this peer sends its own again", out);
+                incident(
+                        Report.Incident.Kind.ASKED_AGAIN,
+                        "a neighbour's update is late, so this peer sends its own again",
+                        out);
                 sendAll(true, out);
             }
             armRetry(out);

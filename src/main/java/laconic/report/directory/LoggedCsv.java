@@ -149,10 +149,12 @@ public final class LoggedCsv {
         return HEADING.matcher(header)
                 .results()
                 .skip(POSITION.size())
-                .map(cell -> cell.group(1) == null ? cell.group(2) : cell.group(1).replace("\"\"", "\""))
-                .map(heading -> heading.startsWith(PREFIX) && PREFIXED.matcher(heading).matches()
-                        ? heading.substring(PREFIX.length())
-                        : heading)
+                .map(cell ->
+                        cell.group(1) == null ? cell.group(2) : cell.group(1).replace("\"\"", "\""))
+                .map(heading ->
+                        heading.startsWith(PREFIX) && PREFIXED.matcher(heading).matches()
+                                ? heading.substring(PREFIX.length())
+                                : heading)
                 .toList();
     }
 

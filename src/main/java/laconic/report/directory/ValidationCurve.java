@@ -65,6 +65,7 @@ public final class ValidationCurve {
         if (low == null || high == null || low.equals(high)) {
             return (low == null ? high : low).getValue();
         }
-        return low.getValue() + (high.getValue() - low.getValue()) * (x - low.getKey()) / (high.getKey() - low.getKey());
+        return low.getValue()
+                + (high.getValue() - low.getValue()) * (x - low.getKey()) / (high.getKey() - low.getKey());
     }
 }

@@ -90,7 +90,8 @@ public final class WorkersCsv {
 
     /** The machine that has last had this number. */
     public Optional<Name> last(int worker) {
-        return Optional.ofNullable(byWorker.get(worker)).map(all -> all.lastEntry().getValue());
+        return Optional.ofNullable(byWorker.get(worker))
+                .map(all -> all.lastEntry().getValue());
     }
 
     /** @param seconds the newest time in the other tables */
@@ -102,7 +103,10 @@ public final class WorkersCsv {
             csv.writeRecord("after_s", "worker", "machine", "site");
             for (Row row : rows) {
                 csv.writeRecord(
-                        NumberText.number(row.after, 9), String.valueOf(row.worker), row.name.machine(), row.name.site());
+                        NumberText.number(row.after, 9),
+                        String.valueOf(row.worker),
+                        row.name.machine(),
+                        row.name.site());
             }
         }
         AtomicFile.write(file, text.toString());

@@ -91,9 +91,8 @@ public final class Comparison {
                         " · ", runs.stream().map(Run::methodLabel).distinct().toList()))
                 + "</p>\n</header>\n<main>\n";
         List<Plot> plots = ofTrainers(runs);
-        String own = plots.isEmpty()
-                ? ""
-                : "<section><h2>The trainers' evaluations</h2>\n" + Page.plot(0) + "</section>\n";
+        String own =
+                plots.isEmpty() ? "" : "<section><h2>The trainers' evaluations</h2>\n" + Page.plot(0) + "</section>\n";
         write("Comparison of " + Count.of(runs.size(), "run") + " – Laconic", head + own, plots, runs, file);
     }
 

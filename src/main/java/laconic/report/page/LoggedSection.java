@@ -63,7 +63,10 @@ final class LoggedSection {
     private List<Plot.Curve> curves(SortedMap<Integer, NavigableMap<Long, Double>> byWorker) {
         return byWorker.entrySet().stream()
                 .map(each -> Plot.curve(
-                        label(each.getKey()), List.copyOf(each.getValue().entrySet()), Map.Entry::getKey, Map.Entry::getValue))
+                        label(each.getKey()),
+                        List.copyOf(each.getValue().entrySet()),
+                        Map.Entry::getKey,
+                        Map.Entry::getValue))
                 .toList();
     }
 

@@ -49,7 +49,8 @@ final class LoopSection {
         this.progress = progress;
         workers = progress.merged();
         stepShares = progress.shares();
-        percentages = Percentages.of(stepShares.keySet().stream().collect(Collectors.toMap(names::label, stepShares::get)));
+        percentages =
+                Percentages.of(stepShares.keySet().stream().collect(Collectors.toMap(names::label, stepShares::get)));
     }
 
     boolean isEmpty() {
@@ -188,7 +189,9 @@ final class LoopSection {
 
     private String stepShare(int worker) {
         double share = stepShares.getOrDefault(worker, 0.0);
-        return hasMany() ? NumberText.number(100 * share, 2) + " %" : percentages.getOrDefault(names.label(worker), 0L) + " %";
+        return hasMany()
+                ? NumberText.number(100 * share, 2) + " %"
+                : percentages.getOrDefault(names.label(worker), 0L) + " %";
     }
 
     private static String steps(double count) {
@@ -196,7 +199,9 @@ final class LoopSection {
     }
 
     private static String rate(double megabits) {
-        return megabits > 0 && megabits < 0.01 ? NumberText.quantity(1e6 * megabits, "bit/s") : measure(megabits, "Mbit/s");
+        return megabits > 0 && megabits < 0.01
+                ? NumberText.quantity(1e6 * megabits, "bit/s")
+                : measure(megabits, "Mbit/s");
     }
 
     private static String measure(double value, String unit) {

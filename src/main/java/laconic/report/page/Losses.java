@@ -43,7 +43,9 @@ public final class Losses {
                 .filter(i -> runs.get(i).hasValues(Column.LOSS) && !runs.get(i).hasEvaluatedLoss())
                 .mapToObj(labels::get)
                 .toList();
-        if (column.equals(Column.LOSS.key()) && !training.isEmpty() && !name(runs).equals(TRAINING)) {
+        if (column.equals(Column.LOSS.key())
+                && !training.isEmpty()
+                && !name(runs).equals(TRAINING)) {
             all.add("The loss of " + String.join("; ", training)
                     + " is the training loss, and that of the other runs is an evaluation.");
         }
@@ -62,8 +64,9 @@ public final class Losses {
     private static String withFewPoints(List<Run> runs, List<Run> curves, String column) {
         List<String> labels = Comparison.labels(runs);
         long[] points = curves.stream()
-                .mapToLong(run ->
-                        Arrays.stream(run.column(column)).filter(Double::isFinite).count())
+                .mapToLong(run -> Arrays.stream(run.column(column))
+                        .filter(Double::isFinite)
+                        .count())
                 .toArray();
         String few = IntStream.range(0, runs.size())
                 .filter(i -> points[i] < Math.min(POINTS_MIN, runs.get(i).last(Column.ROUND)))

@@ -159,7 +159,8 @@ public final class Page {
         ObjectNode columns = json.putObject("columns");
         for (Column column : Column.ALL) {
             Plot.Axis axis = axis(column.key(), runs);
-            putColumn(columns, column.key(), axis.label().equals(Losses.TRAINING) ? axis.label() : column.label(), axis);
+            putColumn(
+                    columns, column.key(), axis.label().equals(Losses.TRAINING) ? axis.label() : column.label(), axis);
         }
         Stream.concat(further(runs), DERIVED.stream())
                 .forEach(name -> putColumn(columns, name, axis(name).label(), axis(name)));

@@ -294,8 +294,7 @@ public final class RunReport {
         StringBuilder html =
                 new StringBuilder("<section><h2>Summary</h2>\n<div class=\"scroll\"><table class=\"summary\">\n");
         for (Map.Entry<String, Object> field : run.summary().entrySet()) {
-            boolean isUnlogged =
-                    run.hasScript() && run.isFinished() && "NaN".equals(field.getValue());
+            boolean isUnlogged = run.hasScript() && run.isFinished() && "NaN".equals(field.getValue());
             if (!isUnlogged
                     && !List.of(
                                     "warnings",

@@ -1,6 +1,5 @@
 package laconic.research.batch;
 
-
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;

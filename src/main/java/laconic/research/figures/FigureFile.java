@@ -46,7 +46,8 @@ public record FigureFile(
 
     /** @throws IllegalArgumentException if the runs lack a quantity; the message lists the available ones */
     private Plot plot(List<Run> given) {
-        List<Run> runs = showsTrainers(given) ? given.stream().map(Run::validated).toList() : given;
+        List<Run> runs =
+                showsTrainers(given) ? given.stream().map(Run::validated).toList() : given;
         String up = column(given);
         String across = key(x.equals(BYTES) ? Run.TOTAL_BYTES : x, Page.xAxes(runs));
         boolean log = spansDecades(runs, up);

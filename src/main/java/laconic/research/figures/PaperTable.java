@@ -52,7 +52,8 @@ public final class PaperTable {
                     + power(target) + "$}" + (ends ? " & at the end" : "") + " \\\\\n\\cmidrule(lr){2-" + (costs + 1)
                     + "}" + (ends ? "\\cmidrule(l){" + (costs + 2) + "-" + (costs + 2) + "}" : "") + "\n");
         }
-        text.append(" & rounds & " + NumberText.PREFIXES[power] + Page.axis(traffic).unit())
+        text.append(" & rounds & " + NumberText.PREFIXES[power]
+                        + Page.axis(traffic).unit())
                 .append(timed ? " & s" : "")
                 .append(ends ? " & " + result : "")
                 .append(" \\\\\n\\midrule\n");

@@ -112,7 +112,9 @@ public record AutomaticChoice(int steps, int fragments, int bits) {
         return String.format(
                 Locale.ROOT,
                 "%s, with %s%s; a step takes %.3g s, and an exchange %.3g s",
-                rule instanceof PresetRule ? "an exchange after every " + (steps == 1 ? "step" : steps + " steps") : this,
+                rule instanceof PresetRule
+                        ? "an exchange after every " + (steps == 1 ? "step" : steps + " steps")
+                        : this,
                 hasFactors(rank) ? "a low-rank part in each uplink and " : "",
                 rule.explained(ownPace),
                 step,

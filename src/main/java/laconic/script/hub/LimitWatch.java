@@ -190,7 +190,9 @@ final class LimitWatch {
                 .min()
                 .orElse(0);
         return MeasuredLinks.isSlow(own.uplink, others)
-                || line.isWarm() && line.get(Field.LINK_BUSY_SHARE) > BUSIER * workers.medianOfOthers(line, Field.LINK_BUSY_SHARE);
+                || line.isWarm()
+                        && line.get(Field.LINK_BUSY_SHARE)
+                                > BUSIER * workers.medianOfOthers(line, Field.LINK_BUSY_SHARE);
     }
 
     private static String rounded(double value) {

@@ -84,7 +84,8 @@ final class CommonStop {
         CommonCheckpoint rule = new CommonCheckpoint(hasOwnData || gossips);
         Answers<LoopRequest.Saved> saved = hasCheckpoints ? requestOneRound(mayRefuse) : new Answers<>(List.of());
         KeptAtStop kept = rule.of(saved.arrived()).orElse(null);
-        boolean isInDoubt = kept == null || kept.isWritten() && rule.needsAll() && !saved.all().isDone();
+        boolean isInDoubt = kept == null
+                || kept.isWritten() && rule.needsAll() && !saved.all().isDone();
         if (mayRefuse && isInDoubt) {
             kept = probe(rule).orElse(kept);
         }
@@ -103,7 +104,8 @@ final class CommonStop {
     private Answers<LoopRequest.Saved> requestOneRound(boolean mayRefuse) {
         int lead = times.roundNanos() < RoundTimes.QUICK_ROUND_NANOS ? 2 : 1;
         Answers<LoopRequest.Saved> saved = request(lead, mayRefuse);
-        boolean mayRepeat = !gossips && !Notice.current().isRunning() && saved.all().isDone();
+        boolean mayRepeat =
+                !gossips && !Notice.current().isRunning() && saved.all().isDone();
         return mayRepeat && !CommonCheckpoint.areOfOneRound(saved.arrived())
                 ? request(lead + (int) Math.min(LEAD_MAX, LEAD_NANOS / times.roundNanos()) + 1, mayRefuse)
                 : saved;
@@ -115,8 +117,8 @@ final class CommonStop {
         long round = models.round() + lead;
         long meanNanos = gossips ? requestMeanOfStop(round) : 0;
         Answers<LoopRequest.Saved> saved = new Answers<>(peers.each(new LoopRequest.Checkpoint(round, mayRefuse)));
-        long patience = Math.min(
-                times.lastTurn().toNanos(), RoundTimes.QUICK_ROUND_NANOS + Math.max(3, lead + 1) * roundNanos);
+        long patience =
+                Math.min(times.lastTurn().toNanos(), RoundTimes.QUICK_ROUND_NANOS + Math.max(3, lead + 1) * roundNanos);
         await(patience + meanNanos, saved.all());
         if (published.checkpoints.begun() != null) {
             await(times.stopNanos() - patience, saved.all());

@@ -185,7 +185,10 @@ final class LoopModel extends WorkerModel<LoopModel.Result> {
         ModelDescription model = processes.begun().join();
         boolean mayBePinned = model.ownData() && model.ownPace();
         TrainingLoop loop = processes.loop(worker);
-        return mayBePinned && loop.postponesCheckpoint(round) || isCheckpointPinned() || loop.stop.isFinal() || loop.isRestarting();
+        return mayBePinned && loop.postponesCheckpoint(round)
+                || isCheckpointPinned()
+                || loop.stop.isFinal()
+                || loop.isRestarting();
     }
 
     @Override

@@ -67,8 +67,10 @@ final class ScriptOutput {
         }
         if (quota.hasLeftOut() && !hasWarned) {
             hasWarned = true;
-            process.published.notices.add(new RunEvent.Warning("Worker " + worker
-                    + " has printed more than 16 MB, and prints more than 1 MB a minute. Some lines are left out, but never the last ones."));
+            process.published.notices.add(
+                    new RunEvent.Warning(
+                            "Worker " + worker
+                                    + " has printed more than 16 MB, and prints more than 1 MB a minute. Some lines are left out, but never the last ones."));
         }
     }
 

@@ -124,7 +124,8 @@ final class StopCheckpoint {
                         Optional.of("a write has taken more than " + timeout.toSeconds() + " s"),
                         timeout.toNanos(),
                         TimeUnit.NANOSECONDS)
-                .thenApply(error -> new LoopRequest.Stopped(error.map(this::unwritable).orElse(null)));
+                .thenApply(error ->
+                        new LoopRequest.Stopped(error.map(this::unwritable).orElse(null)));
     }
 
     CompletableFuture<Boolean> agree(LoopRequest.StopAt stop) {

@@ -130,8 +130,7 @@ public final class TrainingLoop implements Loop {
                 folders,
                 (long) Float.BYTES * machine.begun().join().dimension()));
         folders.ifPresent(each -> process.fields.put("spare", each.spare().toString()));
-        folders.flatMap(any -> folder)
-                .ifPresent(each -> process.fields.put("stopped", new RunRecord(each).lastStop()));
+        folders.flatMap(any -> folder).ifPresent(each -> process.fields.put("stopped", new RunRecord(each).lastStop()));
         if (machine.isContinued() && !hasTrained()) {
             process.fields.put(CONTINUES, true);
         }

@@ -66,7 +66,9 @@ class PersistentRunTest {
     }
 
     private static List<Report> models(PersistentRun run, long after) throws IOException {
-        return stored(run, after).stream().filter(Report.ModelFile.class::isInstance).toList();
+        return stored(run, after).stream()
+                .filter(Report.ModelFile.class::isInstance)
+                .toList();
     }
 
     @Test

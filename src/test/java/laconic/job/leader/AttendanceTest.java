@@ -102,7 +102,8 @@ class AttendanceTest implements ServerAccess {
         removed.add("lima");
         afterJoin("north", "a");
         afterJoin("oslo", "b");
-        attendance.recall(worker -> Optional.of(List.of("north", "lima", "oslo", "pune").get(worker)), true);
+        attendance.recall(
+                worker -> Optional.of(List.of("north", "lima", "oslo", "pune").get(worker)), true);
 
         assertThat(isRemoval(2)).isTrue();
         assertThat(isRemoval(3)).isFalse();

@@ -19,7 +19,8 @@ class StoredFormsTest {
     @ValueSource(strings = {"join/runs/train-20270109-065441", "gossip/runs/train-20270109-065622"})
     void theDefaultCommandFindsARunWithTheFormerDefault(String run) throws IOException {
         Properties record = new Properties();
-        try (Reader in = Files.newBufferedReader(Path.of("src/test/resources/released/88ec26c3", run, "checkpoint/record"))) {
+        try (Reader in =
+                Files.newBufferedReader(Path.of("src/test/resources/released/88ec26c3", run, "checkpoint/record"))) {
             record.load(in);
         }
         String text = record.getProperty("experiment");

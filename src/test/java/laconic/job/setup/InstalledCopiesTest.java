@@ -33,7 +33,8 @@ class InstalledCopiesTest {
     }
 
     private Optional<String> difference() {
-        List<String> python = new ArrayList<>(List.of("sh", top.resolve("python").toString()));
+        List<String> python =
+                new ArrayList<>(List.of("sh", top.resolve("python").toString()));
         python.addAll(PythonScripts.PYTHON);
         return InstalledCopies.difference(sourcesIn("here"), sourcesIn("first"), new Scripts(python, top, false, null));
     }

@@ -47,9 +47,7 @@ class SharedSettingsTest {
     @Test
     void theOthersTypeOnlyWhatDoesNotTravel() throws IOException {
         JoinTraining first = typed("local.steps=8", "problem.processes-per-worker=2", "faults={ loss = 0.1 }");
-        assertThat(" " + first.wordsOfOthers())
-                .doesNotContain("--set")
-                .contains(" --processes-per-worker 2 ");
+        assertThat(" " + first.wordsOfOthers()).doesNotContain("--set").contains(" --processes-per-worker 2 ");
         assertThat(first.training()).as("the stored form").contains("--set problem.processes-per-worker=2");
     }
 

@@ -301,8 +301,8 @@ class StatusMakerTest {
         List<Attendee> leaving =
                 List.of(attendee("north", RunStatus.Role.LEADER), attendee("lima", RunStatus.Role.WORKER));
 
-        RunStatus status =
-                new StatusMaker("train", leaving, List.of(), refusals.update(leaving), Map.of()).of(term(List.of(), null, false));
+        RunStatus status = new StatusMaker("train", leaving, List.of(), refusals.update(leaving), Map.of())
+                .of(term(List.of(), null, false));
 
         assertThat(status.waitsFor()).isEqualTo("2 more of its 3 machines");
         assertThat(status.json())

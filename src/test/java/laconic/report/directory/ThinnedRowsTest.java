@@ -22,6 +22,10 @@ class ThinnedRowsTest {
 
         List<Long> rounds = rows.all().stream().map(Row::round).toList();
 
-        assertThat(rounds).hasSizeLessThan(4000).startsWith(0L, 1L).contains(54_321L, 77_777L).endsWith(99_999L);
+        assertThat(rounds)
+                .hasSizeLessThan(4000)
+                .startsWith(0L, 1L)
+                .contains(54_321L, 77_777L)
+                .endsWith(99_999L);
     }
 }

@@ -60,8 +60,10 @@ class LoopSectionTest {
         LoopProgress progress = new LoopProgress(
                 List.of(line(5, 0, 0.5), line(5, 1, 0.5), line(8, 0, 1), line(10, 0, 0.5), line(10, 1, 0.5)));
 
-        List<Plot.Curve> losses =
-                new LoopSection(progress, List.of(), WorkerNames.NONE).plots().get(0).curves();
+        List<Plot.Curve> losses = new LoopSection(progress, List.of(), WorkerNames.NONE)
+                .plots()
+                .get(0)
+                .curves();
 
         assertThat(losses.get(0).y()).containsExactly(0.2, 0.125, 0.1);
         assertThat(losses.get(1).y()).containsExactly(0.2, Double.NaN, 0.1);

@@ -59,8 +59,9 @@ public class RunReportTest {
         assertThat(columns.has("consensus_distance")).isFalse();
         assertThat(data(html).get("y").toString()).isEqualTo("[\"gap\",\"loss\",\"grad_norm_sq\",\"accuracy\"]");
         assertThat(data(html).get("x").toString())
-                .isEqualTo("[\"round\",\"total_bits\",\"total_bytes\",\"bits_per_worker\",\"bytes_per_worker\",\"epochs\",\"up_bits\",\"down_bits\","
-                        + "\"theory_bits\",\"wire_bytes\",\"time_s\"]");
+                .isEqualTo(
+                        "[\"round\",\"total_bits\",\"total_bytes\",\"bits_per_worker\",\"bytes_per_worker\",\"epochs\",\"up_bits\",\"down_bits\","
+                                + "\"theory_bits\",\"wire_bytes\",\"time_s\"]");
     }
 
     @Test

@@ -24,14 +24,18 @@ class OutputQuotaTest {
 
         assertThat(sent.length()).isBetween(16 << 20, (17 << 20) + (1 << 17));
         assertThat(sent.substring(sent.length() - 16)).isEqualTo("x\naccuracy 0.97\n");
-        assertThat(sent.toString().lines().mapToLong(line -> BoundedLog.linesInGap(line).orElse(1)).sum())
+        assertThat(sent.toString()
+                        .lines()
+                        .mapToLong(line -> BoundedLog.linesInGap(line).orElse(1))
+                        .sum())
                 .isEqualTo(60 * 1024 + 1);
     }
 
     @Test
     void aSteadyScriptLosesNoLineInAWeek() {
         for (long minute = 0; minute < 7 * 24 * 60; minute++) {
-            assertThat(quota.pass(KILOBYTE.repeat(10), 60 * minute * SECOND, false).length())
+            assertThat(quota.pass(KILOBYTE.repeat(10), 60 * minute * SECOND, false)
+                            .length())
                     .isEqualTo(10 << 10);
         }
     }
