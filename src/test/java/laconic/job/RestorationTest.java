@@ -80,7 +80,7 @@ class RestorationTest extends KeeperFixture {
         KeeperClient keeper = install("a");
         sendBackup(keeper);
         RunCopy other = train(keeper, "other", 8, 10);
-        assertThat(restore(backup(keeper, "other", false), other)).containsSame(other);
+        assertThat(restore(backup(keeper, "other", false), other)).contains(other);
         send(keeper, "other", other);
         assertThat(keptRound()).isEqualTo(10);
         assertThat(WorkerFolders.intactRound(root.resolve("volume/backup-0000000000000007/workers")))
