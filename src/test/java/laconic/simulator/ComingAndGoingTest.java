@@ -371,6 +371,6 @@ class ComingAndGoingTest {
         violations(worker -> NEVER, List.of("stop.rounds=120", "faults.crash=[{ node = worker-2, at = 2s }]"));
 
         assertThat(end.ending())
-                .matches(failures == 1 ? "stopped by rounds" : "failed: .*only 0 of .* its script has raised an error");
+                .matches(failures == 1 ? "stopped by rounds" : "failed: in round 100, its script has raised an error");
     }
 }
