@@ -146,7 +146,10 @@ final class ServerScripts {
         if (model == null && exportsLast()) {
             model = own.map(JoinWorkers::newestModelAlone);
         } else if (model == null) {
-            model = besideServer().isPresent()
+            boolean isHere = besideServer()
+                    .filter(workers -> workers.loops().noneMatch(TrainingLoop::isRestarting))
+                    .isPresent();
+            model = isHere
                     ? own.map(JoinWorkers::newestModel)
                     : ask(LoopHub::newestModel, Notice.Wait.HANDOVER, MODEL_SECONDS, "the newest model");
         }

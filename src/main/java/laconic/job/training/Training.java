@@ -6,6 +6,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -37,6 +38,7 @@ import laconic.report.Recorder;
 import laconic.report.directory.RoundsCsv;
 import laconic.report.terminal.ProgressLine;
 import laconic.script.message.LoopRequest;
+import laconic.script.process.TrainingLoop;
 import laconic.store.Checkpoint;
 
 /** Drives one run for the commands: assembles the experiment, records reports, shows progress, and returns the exit code. */
@@ -409,7 +411,7 @@ public final class Training {
     public static Report.ModelFile newestModel(Trial trial) {
         Duration usual = Timeouts.current().modelFile().plusSeconds(trial.dimension() / PARAMETERS_A_SECOND);
         return trial.processes()
-                .flatMap(all -> all.loops().findFirst())
+                .flatMap(all -> all.loops().min(Comparator.comparing(TrainingLoop::isRestarting)))
                 .filter(loop -> !loop.isPinned())
                 .map(loop -> loop.export(new LoopRequest.Export(0, 0), null))
                 .orElse(CompletableFuture.completedFuture(null))

@@ -98,6 +98,9 @@ final class ScriptCalls {
         } else if (request instanceof LoopRequest.ProbeDisk && !published.away) {
             return stop.probe();
         } else if (request instanceof LoopRequest.StopAt it) {
+            if (published.away) {
+                stop.onMissedStop();
+            }
             return stop.agree(it);
         } else if (request instanceof LoopRequest.TrainOn) {
             stop.cancel();

@@ -53,6 +53,9 @@ final class StopCheckpoint {
     /** Null unless the last request has become the run's checkpoint. */
     private volatile LoopRequest.StopAt agreed;
 
+    /** Whether the others have written the checkpoint of a stop, and this worker's script has been in no round since. */
+    private volatile boolean hasMissedStop;
+
     private volatile long agreedNanos;
     private volatile long wantedRound;
 
@@ -98,6 +101,7 @@ final class StopCheckpoint {
 
     /** As {@link LoopCheckpoints#isWanted}. */
     boolean isWanted(long round) {
+        hasMissedStop = false;
         boolean isWanted = checkpoints.isWanted(round);
         if (isWanted && request != null && request.mayRefuse()) {
             disk.folders.ifPresent(CheckpointFolders::avoidSpareOnce);
@@ -135,6 +139,11 @@ final class StopCheckpoint {
         agreedNanos = System.nanoTime();
         agreed = stop;
         return CompletableFuture.supplyAsync(() -> written().isWritten(), LoopProcesses.THREADS);
+    }
+
+    /** The others have written the checkpoint of a stop while this worker's script was away. */
+    void onMissedStop() {
+        hasMissedStop = true;
     }
 
     void cancel() {
@@ -179,6 +188,9 @@ final class StopCheckpoint {
         }
         if (checkpoints.mayBePinned()) {
             return new KeptAtStop.Pinned();
+        }
+        if (hasMissedStop) {
+            return null; // The continued run would take this later model, which has no state of a script.
         }
         KeptAtStop kept = writeHeldModel(node, timeoutNanos);
         // After a failure the spare folder gets the checkpoint.

@@ -314,7 +314,7 @@ public final class TrainingLoop implements Loop {
     }
 
     /** Whether the script starts again, so that it has no state to save beside a checkpoint. */
-    boolean isRestarting() {
+    public boolean isRestarting() {
         return process.restart.isLoading();
     }
 

@@ -121,6 +121,20 @@ class StopCheckpointTest {
     }
 
     @Test
+    void aModelWithoutItsScriptDoesNotOutdateTheCheckpointOfTheOthers() {
+        stop.onMissedStop();
+        assertThat(stop.write(node, 1).join()).isNull();
+        assertThat(writes).isZero();
+    }
+
+    @Test
+    void aMissedStopIsForgottenWhenTheScriptTrainsAgain() {
+        stop.onMissedStop();
+        stop.isWanted(29);
+        assertThat(stop.write(node, 1).join()).isEqualTo(new KeptAtStop.OnlyModel(30));
+    }
+
+    @Test
     void aFullDiskIsNamed() {
         isDiskFull = true;
         assertThat(stop.write(node, MINUTE).join().sentence()).contains("no space", "are lost");
