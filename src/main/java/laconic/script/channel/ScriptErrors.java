@@ -88,6 +88,11 @@ public final class ScriptErrors {
         }
     }
 
+    /** Whether the script has failed, and {@link #checkRestart} allows another start. */
+    public synchronized boolean mayRestart(int restarts) {
+        return last != null && count <= restarts && refusal == null;
+    }
+
     /** Why Laconic cannot train the script; null if it can. */
     public synchronized String refusal() {
         return refusal;

@@ -129,7 +129,7 @@ final class LoopProcess {
             published.markBusy();
             try {
                 return request instanceof ScriptRequest.Steps steps
-                        ? train(steps, x)
+                        ? trainOrRestart(steps, x)
                         : process.withRetries(request, () -> restarted().ask(request, Map.of(), x, NONE, NONE));
             } finally {
                 published.markIdle();
@@ -148,6 +148,25 @@ final class LoopProcess {
                     }
                 })
                 .thenApply(done -> Map.of());
+    }
+
+    /** A server's worker declines the round of an error. A peer cannot, so its script starts again within that round. */
+    private Map<String, Double> trainOrRestart(ScriptRequest.Steps steps, Parameters x) {
+        for (int restarts = 0; true; restarts++) {
+            try {
+                return train(steps, x);
+            } catch (ProcessException e) {
+                boolean isOfSetUp = !published.hasStepped || errors.ofMissingFile() != null;
+                boolean mayRestart = process.source.canRestart()
+                        && restarts < ModelProcess.RESTARTS
+                        && errors.mayRestart(ModelProcess.RESTARTS);
+                if (!steps.gossips() || departing || isOfSetUp || !mayRestart) {
+                    throw e;
+                }
+                published.notices.add(new RunEvent.Warning("The script of worker " + worker + " has failed in round "
+                        + steps.round() + ": " + e.getMessage()));
+            }
+        }
     }
 
     /** Null if the script has begun to start again beside the rounds. */
