@@ -18,13 +18,19 @@ import laconic.network.auth.Invitation;
 import laconic.network.auth.Token;
 import laconic.network.call.Caller;
 import laconic.report.directory.RunDirectory;
+import laconic.report.terminal.ProgressLine;
 import laconic.report.terminal.RemoteProgress;
 import laconic.store.CheckedFile;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** The options that name a running job. Without them a command means the run of a {@code laconic join} that was typed in this folder. */
 final class RunOptions {
+
+    @Spec(Spec.Target.MIXEE)
+    private CommandSpec command;
 
     @Mixin
     InvitationOptions invitation;
@@ -84,14 +90,17 @@ final class RunOptions {
     }
 
     /** @param ofVariable a token that chooses among the folder's runs, or names another run */
-    private static Caller ofFolder(Optional<String> ofVariable) throws ClusterException, IOException {
+    private Caller ofFolder(Optional<String> ofVariable) throws ClusterException, IOException {
         Optional<Token> named = ofVariable.isPresent() ? Optional.of(Token.parse(ofVariable.get())) : Optional.empty();
         List<Caller> callers = new ArrayList<>();
-        for (Contact contact : Contact.nearest(Path.of("").toAbsolutePath())) {
+        Path here = Path.of("").toAbsolutePath();
+        List<String> folders = new ArrayList<>();
+        for (Contact contact : Contact.nearest(here)) {
             Caller caller = of(contact);
             if (named.map(each -> each.serverName().equals(caller.token().serverName()))
                     .orElse(true)) {
                 callers.add(caller);
+                folders.add(contact.folder());
             }
         }
         long runs = callers.stream()
@@ -101,6 +110,10 @@ final class RunOptions {
         if (runs > 1) {
             throw new BadInputException(
                     runs + " runs are under way in this folder; name one with --token TOKEN or --invitation FILE");
+        }
+        if (!folders.isEmpty() && !folders.contains(here.toString())) {
+            ProgressLine.notices(false, command.commandLine().getErr())
+                    .accept("this command means the run of the laconic join in " + folders.getFirst());
         }
         return callers.stream()
                 .max(Comparator.comparing(each -> each.key().isPresent()))

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import laconic.job.training.RunFolder;
 import laconic.store.CheckedFile;
 import laconic.store.TemporaryFolder;
 
@@ -65,10 +66,20 @@ public record Contact(String folder, String runs, String token, String invitatio
         }
     }
 
-    /** The contacts of this folder, or else of the nearest folder above it that has any. */
+    /** The contacts of this folder, or else of the nearest folder above it in the same project. */
     public static List<Contact> nearest(Path folder) throws IOException {
+        return nearest(folder, Path.of(System.getenv().getOrDefault("HOME", System.getProperty("user.home"))));
+    }
+
+    /** A folder with run directories is a project of its own. The home folder and the root hold unrelated ones. */
+    static List<Contact> nearest(Path folder, Path home) throws IOException {
         List<Contact> found = of(folder);
-        return found.isEmpty() && folder.getParent() != null ? nearest(folder.getParent()) : found;
+        Path above = folder.getParent();
+        boolean isLast = above == null
+                || above.getParent() == null
+                || Files.exists(home) && Files.isSameFile(above, home)
+                || Files.isDirectory(folder.resolve(RunFolder.RUNS));
+        return found.isEmpty() && !isLast ? nearest(above, home) : found;
     }
 
     /** The contacts of the processes that were started in this folder, or whose run directory it is. */

@@ -33,6 +33,22 @@ class ContactTest {
     }
 
     @Test
+    void aSubfolderMeansTheRunAboveUnlessItIsAnotherProject() throws IOException {
+        Path home = Files.createDirectory(root.resolve("home"));
+        Path sources = Files.createDirectories(home.resolve("project/src"));
+        Contact contact = new Contact(home.toString(), home.resolve("runs").toString(), "the token", null, "", 7);
+        contact.publish();
+
+        assertThat(Contact.nearest(home, home)).containsExactly(contact);
+        assertThat(Contact.nearest(sources, home)).isEmpty();
+        assertThat(Contact.nearest(sources, root)).containsExactly(contact);
+
+        Files.createDirectory(home.resolve("project/runs"));
+
+        assertThat(Contact.nearest(sources, root)).isEmpty();
+    }
+
+    @Test
     void onlyTheUserReadsAContactAndADamagedOneIsSkipped() throws IOException {
         new Contact(root.toString(), root.toString(), "the token", null, "", null).publish();
         Path file = TemporaryFolder.onDisk().resolve("contact");
