@@ -49,7 +49,24 @@ public final class CheckpointFolders implements WorkerDisk {
      */
     public CheckpointFolders(Path folder, Path parent, int worker) {
         usual = new CheckpointFiles(folder, worker);
-        spare = new CheckpointFiles(parent.toAbsolutePath().resolve(SPARE + folder.getFileName()), worker);
+        spare = new CheckpointFiles(spareOf(folder, parent), worker);
+    }
+
+    static Path spareOf(Path folder, Path parent) {
+        return parent.toAbsolutePath().resolve(SPARE + folder.getFileName());
+    }
+
+    /** A run's folder or its spare one, whichever a worker would read. */
+    public static Path newest(Path folder) {
+        return new RunRecord(folder)
+                .spare()
+                .filter(spare -> isNewer(spare, folder))
+                .orElse(folder);
+    }
+
+    private static boolean isNewer(Path spare, Path usual) {
+        long round = WorkerFolders.intactRound(spare);
+        return round > 0 && round >= WorkerFolders.intactRound(usual);
     }
 
     public Path spare() {
@@ -148,8 +165,7 @@ public final class CheckpointFolders implements WorkerDisk {
 
     @Override
     public SavedState read() throws Failure {
-        long inSpare = WorkerFolders.intactRound(spare());
-        isInSpare = inSpare > 0 && inSpare >= WorkerFolders.intactRound(usual.folder());
+        isInSpare = isNewer(spare(), usual.folder());
         isFailing = isInSpare;
         ownsSpare = isInSpare || Files.exists(spare.file());
         return (isInSpare ? spare : usual).read();

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.stream.Stream;
 import laconic.compat.EarlierRecord;
@@ -190,6 +191,19 @@ public record RunRecord(Path folder) {
         return get("stop").matches("\\d{1,18} \\d{1,18}")
                 ? Stream.of(get("stop").split(" ")).map(Long::valueOf).toList()
                 : List.of();
+    }
+
+    /** Notes in which folder {@link CheckpointFolders} would make the run's spare one. */
+    public void noteSpareParent(Path parent) {
+        write(Map.of("spare-in", parent.toAbsolutePath().toString()));
+    }
+
+    /** The run's spare folder, if there is one now. */
+    public Optional<Path> spare() {
+        return Optional.of(get("spare-in"))
+                .filter(parent -> !parent.isEmpty())
+                .map(parent -> CheckpointFolders.spareOf(folder, Path.of(parent)))
+                .filter(Files::isDirectory);
     }
 
     public void replaceBy(Path directory) {

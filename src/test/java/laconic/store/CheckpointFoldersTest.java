@@ -46,6 +46,17 @@ class CheckpointFoldersTest {
     }
 
     @Test
+    void theRecordLeadsToTheSpareFolderWhileThatIsNewer() throws Exception {
+        write(30);
+        Files.move(root.resolve("aside"), folder);
+        new RunRecord(folder).noteSpareParent(root.resolve("runs"));
+
+        assertThat(CheckpointFolders.newest(folder)).isEqualTo(root.resolve("runs/.laconic-spare-00000000000000ab"));
+        write(40);
+        assertThat(CheckpointFolders.newest(folder)).isEqualTo(folder);
+    }
+
+    @Test
     void theNextProcessTakesTheNewerCheckpointAndThenRemovesTheSpareFolder() throws Exception {
         write(30);
         Files.move(root.resolve("aside"), folder);

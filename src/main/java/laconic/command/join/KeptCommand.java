@@ -1,13 +1,16 @@
 package laconic.command.join;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import laconic.command.option.Subcommand;
 import laconic.experiment.BadInputException;
 import laconic.job.resume.KeptRun;
 import laconic.job.setup.JoinMembers;
 import laconic.process.ExitCodes;
 import laconic.store.RunLocks;
+import laconic.store.TemporaryFolder;
 import laconic.store.WorkerFolders;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -48,6 +51,10 @@ public final class KeptCommand extends Subcommand {
                             + RunLocks.file(run.folder()) + " if that host is dead");
         }
         String size = run.size();
+        Optional<Path> spare = run.record().spare();
+        if (spare.isPresent()) {
+            TemporaryFolder.remove(spare.get());
+        }
         WorkerFolders.remove(run.folder(), !run.hasEnded());
         out().println("run " + run.name() + " is removed, which frees " + size);
         return ExitCodes.DONE;

@@ -21,7 +21,9 @@ import laconic.job.mirror.RowCopies;
 import laconic.job.resume.StoredServer;
 import laconic.job.training.RunFolder;
 import laconic.store.Checkpoint;
+import laconic.store.CheckpointFolders;
 import laconic.store.Parcel;
+import laconic.store.RunRecord;
 import laconic.store.TemporaryFolder;
 import laconic.store.WorkerFolders;
 
@@ -106,15 +108,18 @@ public final class KeeperFiles implements KeeperPort {
     @Override
     public CompletableFuture<Long> lastChange(long session) {
         Path folder = folders.workers.path(session);
-        return calls.get(
-                () -> WorkerFolders.hasCheckpoint(folder) ? folder.toFile().lastModified() : 0);
+        return calls.get(() -> Stream.concat(Stream.of(folder), new RunRecord(folder).spare().stream())
+                .filter(WorkerFolders::hasCheckpoint)
+                .mapToLong(each -> each.toFile().lastModified())
+                .max()
+                .orElse(0));
     }
 
     /** At a stop, the script saves its state only after the model has been written. */
     @Override
     public CompletableFuture<Checkpoint> checkpoint(long session) {
-        Path folder = folders.workers.path(session);
         return calls.get(() -> {
+            Path folder = CheckpointFolders.newest(folders.workers.path(session));
             long round = WorkerFolders.intactRound(folder);
             Stream<String> names = Stream.ofNullable(folder.toFile().list()).flatMap(Stream::of);
             return new Checkpoint(round, names.anyMatch(name -> name.endsWith(".state-" + round)));
@@ -125,11 +130,8 @@ public final class KeeperFiles implements KeeperPort {
     public CompletableFuture<Void> sendBackup(RunCopy copy, boolean leads, boolean withModel) {
         return calls.run(() -> {
             try (Parcel parcel = new Parcel()) {
-                parcel.hold(
-                        BackupFormat.WORKERS,
-                        folders.workers.path(versionOf(copy).session()),
-                        name -> withModel && !name.matches(".*(\\.tmp|\\.new|lock)|record"));
                 if (withModel) {
+                    holdCheckpoint(parcel, folders.workers.path(versionOf(copy).session()));
                     folders.files.addTo(parcel, BackupFormat.FILES);
                 }
                 parcel.add(
@@ -138,6 +140,14 @@ public final class KeeperFiles implements KeeperPort {
                 keeper.store(KeeperFolder.BACKUP, parcel);
             }
         });
+    }
+
+    /** A spare folder has only the models and the scripts' states. */
+    private static void holdCheckpoint(Parcel parcel, Path folder) throws IOException {
+        Predicate<String> isWhole = name -> !name.matches(".*(\\.tmp|\\.new|lock)|record");
+        Predicate<String> isOfRound = name -> name.matches("worker-\\d+\\.(model|state).*");
+        parcel.hold(BackupFormat.WORKERS, folder, isWhole.and(isOfRound.negate()));
+        parcel.hold(BackupFormat.WORKERS, CheckpointFolders.newest(folder), isWhole.and(isOfRound));
     }
 
     @Override

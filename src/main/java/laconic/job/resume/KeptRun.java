@@ -87,11 +87,13 @@ public record KeptRun(Path folder) {
         return String.format("%s  %-10s  %s  %10s  %s", name(), state(), written(), size(), command.training())
                 + (command.project().isEmpty()
                         ? ""
-                        : "  in " + Path.of(command.project()).getParent());
+                        : "  in " + Path.of(command.project()).getParent())
+                + record().spare().map(each -> "  partly in " + each).orElse("");
     }
 
     public String size() {
-        return String.format(Locale.ROOT, "%.1f MB", Math.max(0.1, bytes(folder.toFile()) / 1e6));
+        long inSpare = record().spare().map(each -> bytes(each.toFile())).orElse(0L);
+        return String.format(Locale.ROOT, "%.1f MB", Math.max(0.1, (bytes(folder.toFile()) + inSpare) / 1e6));
     }
 
     static long bytes(File file) {

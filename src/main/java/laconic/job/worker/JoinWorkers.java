@@ -172,6 +172,7 @@ public final class JoinWorkers extends ClusterProgram {
                         isSliced || trial.experiment().hasLoop() ? folder.get() : null)
                 .map(KeptRun::new);
         run.ifPresent(each -> each.begin(setup.command(), text, members.first()));
+        run.ifPresent(each -> each.record().noteSpareParent(setting.spareParent));
         run.map(KeptRun::folder).ifPresent(RunLocks::hold);
         kept = run.map(each -> new Kept(each, isSliced, trial.keepsLastCheckpoint()));
         hosted = new WeakReference<>(trial);
