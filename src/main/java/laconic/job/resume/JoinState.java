@@ -7,7 +7,6 @@ import java.time.Clock;
 import java.util.List;
 import laconic.experiment.BadInputException;
 import laconic.experiment.Experiment;
-import laconic.job.setup.JoinFolders;
 import laconic.job.training.ClusterRun;
 import laconic.job.training.RunFolder;
 import laconic.network.auth.Invitation;
@@ -35,7 +34,6 @@ public record JoinState(RunFolder folder, boolean isResumed, LockFile lock) impl
 
     /** Opens or creates the directory of the run that a command means. */
     public static JoinState open(RunChoice choice, RunChoice.Meant meant, Clock clock) throws Exception {
-        JoinFolders.requireForRun(choice.out() == null ? choice.runs() : choice.out());
         if (meant.resumed() != null) {
             JoinState resumed = locked(meant.resumed(), true);
             try {

@@ -13,6 +13,7 @@ import laconic.experiment.AggregationConfig;
 import laconic.experiment.BadInputException;
 import laconic.experiment.EvaluateConfig;
 import laconic.experiment.Experiment;
+import laconic.job.setup.JoinFolders;
 import laconic.job.setup.JoinTraining;
 import laconic.job.training.ClusterRun;
 import laconic.job.training.RunFolder;
@@ -60,6 +61,7 @@ public record RunChoice(WorkerFolders folders, Path runs, Path out, boolean anew
         if (continues) {
             continuation.refuseOtherMethod(asked);
         }
+        JoinFolders.requireForRun(out == null ? runs : out); // Only this call to that disk has a time-out.
         List<RunFolder> replaced = new ArrayList<>();
         for (RunFolder each : directories(asked)) {
             if (anew || !JoinState.hasBegun(each)) {
