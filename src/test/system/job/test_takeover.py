@@ -58,6 +58,7 @@ def test_a_standby_takes_over_from_a_leader_without_power(tmp_path):
     assert (standby["laconic_leader"], worker["laconic_leader"]) == (1, 0)
     assert standby["laconic_leader_term"] == worker["laconic_leader_term"] > before["laconic_leader_term"]
     assert "the lead moved" in str(summary(job.machines[1])["warnings"])
+    assert "moved from the machine at" not in str(summary(job.machines[1])["warnings"])
     assert "lacks rows" not in str(summary(job.machines[1])["warnings"])
     assert f"its result is in {job.machines[1].folder}" in job.machines[2].printed()
     of_run, copy = (next(each.folder.glob("runs/*/model.safetensors")) for each in job.machines[1:])

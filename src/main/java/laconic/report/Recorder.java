@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Clock;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -48,10 +49,16 @@ import laconic.report.page.RunReport;
  */
 public final class Recorder implements Consumer<Report> {
 
+    private static final int REMARKS_MAX = 1000;
+
     private final Path directory;
     private final Trial trial;
     private final RoundsCsv rounds;
     private final TextLog log;
+
+    /** The worker that has made each remark first. */
+    private final Map<RunEvent.Remark, Integer> remarks = new HashMap<>();
+
     private final ProgressLog steps;
     private final WorkerRecord workers;
     private final IncidentRecord incidents;
@@ -242,7 +249,9 @@ public final class Recorder implements Consumer<Report> {
                     incidents.markFault(each);
                 }
                 if (printed.event() instanceof RunEvent.News news && !workers.isReplay()) {
-                    log.add(names().in(news));
+                    if (!repeatsOtherWorker(printed)) {
+                        log.add(names().in(news));
+                    }
                 } else if (printed.event() instanceof LoopProgress progress && !workers.isReplay()) {
                     steps.take(progress);
                 }
@@ -252,6 +261,17 @@ public final class Recorder implements Consumer<Report> {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** Each script makes some remarks, as on a new learning rate. One worker may make a remark again. */
+    private boolean repeatsOtherWorker(Report.Script told) {
+        if (!(told.event() instanceof RunEvent.Remark remark)) {
+            return false;
+        }
+        if (remarks.size() > REMARKS_MAX) {
+            remarks.clear();
+        }
+        return remarks.computeIfAbsent(remark, any -> told.worker()) != told.worker();
     }
 
     /** Marks the experiment's injected faults on the curves. */

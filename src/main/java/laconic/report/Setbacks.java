@@ -39,15 +39,15 @@ public record Setbacks(List<String> suffered, OptionalDouble rowsTrained) {
         add(suffered, "The run went back, and lost any later rounds", returns.toList());
         List<String> workers = new ArrayList<>();
         missed.forEach((worker, n) -> workers.add("worker " + worker + " for " + n + (n == 1 ? " round" : " rounds")));
-        add(suffered, "Rows were not trained, because workers were lost", workers);
+        add(suffered, "Rows were not trained, because workers were absent", workers);
         return new Setbacks(suffered, rowsTrained);
     }
 
     /** With the sums of repeated and missed batches. They need no warning, because each event has given one. */
     Setbacks withBatches(Collection<RunEvent.Trouble> events) {
         List<String> sums = new ArrayList<>();
-        add(sums, "Batches were trained twice, because workers were lost", batches(events, false));
-        add(sums, "Batches may be missing, because workers were lost", batches(events, true));
+        add(sums, "Batches were trained twice, because workers were absent", batches(events, false));
+        add(sums, "Batches may be missing, because workers were absent", batches(events, true));
         return and(sums);
     }
 

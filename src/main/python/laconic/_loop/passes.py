@@ -304,7 +304,8 @@ class Passes:
             else "steps are dealt by speed"
             if loop.rounds.delay == AUTO
             else "steps are dealt in turn, as the settings are fixed",
-            f"{exchanged} of {total} tensors are exchanged, {loop.rounds.describe(steps)}",
+            f"{'1 tensor is' if exchanged == total == 1 else f'{exchanged} of {total} tensors are'} exchanged, "
+            + loop.rounds.describe(steps),
             "the learning rate follows the workers" if loop.settings.scales_rate else "",
             "buffers are shared if they change" if buffers else "",
             f"averaged as an EMA if it changes: {', '.join(loop.tensors.mirrors)}" if loop.tensors.mirrors else "",

@@ -41,7 +41,7 @@ class SetbacksTest {
                                 OptionalDouble.empty())
                         .suffered())
                 .containsExactly(
-                        "Rows were not trained, because workers were lost: worker 1 for 15 rounds, worker 2 for 1 round.");
+                        "Rows were not trained, because workers were absent: worker 1 for 15 rounds, worker 2 for 1 round.");
         assertThat(absences.isVacancy(lost(3, 50), 2)).isTrue();
         assertThat(absences.isVacancy(lost(2, 100), 2)).isFalse();
     }
@@ -103,6 +103,6 @@ class SetbacksTest {
 
         assertThat(warned.suffered()).isEmpty();
         assertThat(warned.withBatches(events).suffered())
-                .containsExactly("Batches were trained twice, because workers were lost: 3.");
+                .containsExactly("Batches were trained twice, because workers were absent: 3.");
     }
 }

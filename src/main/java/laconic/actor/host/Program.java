@@ -165,8 +165,8 @@ public record Program(
 
         String question();
 
-        /** Must not block. {@code member} is host:port. */
-        void onAnswer(String member, String answer);
+        /** Must not block. {@code machine} is as the user reads it. */
+        void onAnswer(String machine, String answer);
     }
 
     /** A key of the contract. Releases up to 467f363 lack it, and so do their stored runs. */

@@ -215,7 +215,8 @@ final class Membership {
             }
             if (config.role() == MemberConfig.Role.SERVER && assembler.survey() != null) {
                 context.spawn(
-                        Behaviors.<SurveyActor.Command>setup(own -> new SurveyActor(own, assembler.survey())),
+                        Behaviors.<SurveyActor.Command>setup(
+                                own -> new SurveyActor(own, assembler.survey(), assembler::nameOf)),
                         "survey");
             }
             switch (config.role()) {

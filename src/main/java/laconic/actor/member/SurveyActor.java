@@ -8,6 +8,7 @@ import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.receptionist.Receptionist;
 import java.time.Duration;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import laconic.actor.host.Program;
 import laconic.actor.protocol.Addresses;
 import laconic.actor.protocol.Commands;
@@ -27,11 +28,14 @@ final class SurveyActor extends AbstractBehavior<SurveyActor.Command> {
     private static final Duration RETRY = Duration.ofSeconds(3);
 
     private final Program.Survey survey;
+    private final UnaryOperator<String> names;
     private Set<ActorRef<Commands.Member>> members = Set.of();
 
-    SurveyActor(ActorContext<Command> context, Program.Survey survey) {
+    /** @param names as {@link Program.Assembler#nameOf} */
+    SurveyActor(ActorContext<Command> context, Program.Survey survey, UnaryOperator<String> names) {
         super(context);
         this.survey = survey;
+        this.names = names;
         ActorRef<Receptionist.Listing> listener = context.messageAdapter(
                 Receptionist.Listing.class, listing -> new Listed(listing.getServiceInstances(Services.WORKERS)));
         context.getSystem().receptionist().tell(Receptionist.subscribe(Services.WORKERS, listener));
@@ -64,7 +68,9 @@ final class SurveyActor extends AbstractBehavior<SurveyActor.Command> {
     private Behavior<Command> onAnswered(Answered answered) {
         if (answered.answer != null) {
             if (answered.answer.completed()) { // Earlier releases and members of laconic node decline.
-                survey.onAnswer(Addresses.name(answered.member), answered.answer.text());
+                String member = Addresses.name(answered.member);
+                String name = names.apply(member);
+                survey.onAnswer(name.equals(member) ? "the machine at " + member : name, answered.answer.text());
             }
         } else if (members.contains(answered.member)) {
             ask(answered.member);

@@ -69,6 +69,9 @@ public final class LocalServer implements ServerPort {
     private volatile boolean isAbandoned;
     private volatile boolean isEnding;
 
+    /** As {@link LeaderFile#describe}; empty unless another machine has led before. */
+    private volatile Optional<String> predecessor = Optional.empty();
+
     /** As in {@link TermView}. */
     private volatile OptionalInt needed = OptionalInt.empty();
 
@@ -218,7 +221,10 @@ public final class LocalServer implements ServerPort {
         return calls.get(() -> {
             JoinState opened = state.orElseThrow();
             seat.directories()
-                    .takeOver(opened, number, address, before, serverOf(before).orElseThrow(), hasSurvivors);
+                    .takeOver(opened, number, before, serverOf(before).orElseThrow(), hasSurvivors);
+            if (!before.address().equals(address)) {
+                predecessor = Optional.of(new LeaderFile(opened.folder()).describe(before.address()));
+            }
             for (String warning : warnings) {
                 Recorder.addWarning(opened.folder().path(), warning);
             }
@@ -274,10 +280,19 @@ public final class LocalServer implements ServerPort {
         WorkersCsv before = new WorkersCsv(directory);
         attendance.recall(worker -> before.last(worker).map(WorkerNames.Name::machine), withoutRemoved);
         String inTerm = seat.invitation().isPresent() ? ", and leads it in term " + number : "";
-        story.begin(
+        String name = story.begin(
                 directory,
                 setup().machine(),
                 "this machine " + (opened.isResumed() ? "continues" : "begins") + " the run" + inTerm);
+        if (predecessor.isPresent()) {
+            Recorder.addWarning(
+                    directory,
+                    "In term " + number + " the lead moved from " + predecessor.get() + " to "
+                            + LeaderFile.describe(name, address) + ".");
+        }
+        if (seat.invitation().isPresent()) {
+            new LeaderFile(opened.folder()).write(name, address);
+        }
     }
 
     /** A restarted run does not wait for the machines that cannot return. A run of sites needs all of them, or {@code --continue}. */

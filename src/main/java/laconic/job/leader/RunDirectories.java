@@ -14,8 +14,7 @@ public interface RunDirectories {
     JoinState open(JoinSetup setup, long term, RunCopy before, Optional<StoredServer> server) throws Exception;
 
     /** As {@link laconic.job.ServerPort#takeOver}, for a directory that was opened with a server. */
-    default void takeOver(
-            JoinState state, long term, String address, RunCopy before, StoredServer server, boolean hasSurvivors)
+    default void takeOver(JoinState state, long term, RunCopy before, StoredServer server, boolean hasSurvivors)
             throws IOException {
         throw new IllegalStateException("a fixed leader takes over from nobody");
     }

@@ -252,7 +252,7 @@ final class ServedRun {
 
     /** Leaves a run directory that says why it has no result. */
     void recordLostLead() {
-        training().ifPresent(run -> run.abandon(LOST_LEAD));
+        training().ifPresent(run -> run.abandon(LOST_LEAD.replace("this machine", setup.machine())));
     }
 
     /** Ends the server without a word to the members, unless it has ended. */

@@ -59,8 +59,8 @@ final class Story {
         this.attendance = attendance;
     }
 
-    /** Reads from the disk, and so may block. */
-    void begin(Path directory, String machine, String opening) throws IOException {
+    /** Reads from the disk, and so may block. Returns this machine's name in the run. */
+    String begin(Path directory, String machine, String opening) throws IOException {
         Path file = directory.resolve(RunDirectory.MACHINE_NAMES);
         String stored = Files.exists(file) ? new String(Files.readAllBytes(file), StandardCharsets.UTF_8) : "";
         access.names().restore(stored);
@@ -73,6 +73,7 @@ final class Story {
             write(line(opening));
             thread.scheduleWithFixedDelay(this::look, 0, 1, TimeUnit.SECONDS);
         });
+        return own;
     }
 
     /** In the log, "this machine" gives way to the leader's name. A machine that has just come is told of first. */

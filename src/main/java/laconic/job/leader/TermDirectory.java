@@ -119,8 +119,7 @@ public record TermDirectory(Path pointer, RunChoice choice, RowCopies rows) impl
     }
 
     @Override
-    public void takeOver(
-            JoinState state, long term, String address, RunCopy before, StoredServer server, boolean hasSurvivors)
+    public void takeOver(JoinState state, long term, RunCopy before, StoredServer server, boolean hasSurvivors)
             throws IOException {
         RunFolder folder = state.folder();
         boolean wasHere = JoinState.hasBegun(folder)
@@ -141,12 +140,6 @@ public record TermDirectory(Path pointer, RunChoice choice, RowCopies rows) impl
             RoundsCsv.create(folder.file("rounds.csv")).close();
         }
         new ClusterRun(server.head().session(), "laconic join").writeTo(folder);
-        if (!before.address().equals(address)) {
-            Recorder.addWarning(
-                    folder.path(),
-                    "In term " + term + " the lead moved from the machine at " + before.address() + " to that at "
-                            + address + ".");
-        }
         if (!hasHistory) {
             Recorder.addWarning(
                     folder.path(),

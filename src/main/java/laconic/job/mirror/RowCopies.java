@@ -22,9 +22,9 @@ public final class RowCopies {
 
     private static final long PASS_MILLIS = 250;
 
-    /** Rows, logs and warnings; the script's hash, the serving machines, and the server's reports. */
+    /** Rows, logs and warnings; the script's hash, the serving machines, the leader's name, and the server's reports. */
     public static final Predicate<String> COPIED = Pattern.compile(
-                    "[^/]*\\.(csv|txt|conf)|checkpoint/(script|machines|server/\\w+/(log|reports))")
+                    "[^/]*\\.(csv|txt|conf)|checkpoint/(script|machines|leader|server/\\w+/(log|reports))")
             .asMatchPredicate();
 
     private final Path copy;

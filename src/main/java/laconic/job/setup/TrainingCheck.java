@@ -11,7 +11,6 @@ import laconic.actor.host.Program;
 import laconic.experiment.BadInputException;
 import laconic.experiment.Experiment;
 import laconic.job.MemberRange;
-import laconic.network.routing.MemberNames;
 import laconic.node.ScriptQuestion;
 import laconic.process.Script;
 import laconic.process.Scripts;
@@ -136,7 +135,7 @@ public final class TrainingCheck implements Program.Survey {
         otherCode = own.inSources(servers);
         server.complete(servers);
         String consequence = allowsDifferent && script != null
-                ? "; with --allow-different this member runs its own script and arguments, in the first machine's experiment"
+                ? "; with --allow-different this machine runs its own script and arguments, in the first machine's experiment"
                 : otherCode.isPresent() ? "" : "; the first machine's experiment and arguments apply";
         Optional<String> answer = difference(servers).map(difference -> difference + consequence);
         answer.ifPresent(this::warn);
@@ -144,11 +143,10 @@ public final class TrainingCheck implements Program.Survey {
     }
 
     @Override
-    public void onAnswer(String member, String answer) {
+    public void onAnswer(String machine, String answer) {
         if (!answer.isEmpty()) {
             String line = answer.substring(0, Math.min(answer.length(), ANSWER_MAX));
-            String name = MemberNames.readable(member);
-            warn((name.equals(member) ? "member " + member : name) + ": " + line.replaceAll("\\p{Cc}", " "));
+            warn(machine + ": " + line.replaceAll("\\p{Cc}", " "));
         }
     }
 

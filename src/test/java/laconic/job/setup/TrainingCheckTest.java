@@ -151,12 +151,12 @@ class TrainingCheckTest {
     void withoutATokenBothEndsWarnOnceAndTheServersArgumentsApply() {
         TrainingCheck member = member("second/train.py", false);
 
-        server.onAnswer("host:1", member.answer(server.question()));
-        server.onAnswer("host:1", member.answer(server.question()));
+        server.onAnswer("gpu-b", member.answer(server.question()));
+        server.onAnswer("gpu-b", member.answer(server.question()));
 
         String sentence = "the script's argument 1 differs: it is not given, but \"--lr\" on the first machine;"
                 + " the first machine's experiment and arguments apply";
-        assertThat(printed).containsExactly("warning: " + sentence, "warning: member host:1: " + sentence);
+        assertThat(printed).containsExactly("warning: " + sentence, "warning: gpu-b: " + sentence);
         assertThat(started(member).file()).isEqualTo(directory.resolve("second/train.py"));
         assertThat(started(member).arguments()).containsExactly("--lr", "0.01");
     }
