@@ -112,7 +112,7 @@ class MemberConfigTest {
                 "metrics = off | , line 3: metrics = off is not allowed; it must be a section { … } with the keys",
                 "akka = off | , line 3: akka = off is not allowed; it must be a section { … }",
                 "join-timeout = soon | , line 3: join-timeout = soon is not allowed; it must be a duration with its unit",
-                "port = [ | , line 4: "
+                "port = [ | , line 3: this [ has no closing ]"
             })
     void badInputIsOneSentenceThatNamesTheLine(String line, String expected) {
         String good = "role = worker\nport = 2552, seeds = [\"10.0.0.1:2551\"]\n";
