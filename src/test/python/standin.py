@@ -205,6 +205,7 @@ class Run:
         # the replies of all side channels; the workers that have reported all their steps
         self.pieces, self.departed, self.jumps = [], set(), []
         self.x, self.dealer, self.tallies, self.sites = None, dealer or Dealer(), {}, {}
+        self.skips = {}  # by worker, the last that it has told
         self.gpus = {}  # by worker, all readings that it has sent
         self.sent = None  # if a test sets it to a dict: for each way out of the scripts, all bytes
         self.asked = []  # the worker and the kind of each call, once for each attempt to serve it
@@ -428,6 +429,8 @@ class Run:
                 self.logged.setdefault(rank, {}).setdefault(name, []).extend(entries)
         elif "tally" in fields:
             self.tallies[rank] = fields["tally"]
+        elif "skips" in fields:
+            self.skips[rank] = fields["skips"]
         elif "site_note" in fields:
             self.sites[rank] = fields["site_note"]
         elif "gpus" in fields:

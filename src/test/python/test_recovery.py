@@ -45,6 +45,24 @@ def test_a_returning_worker_takes_its_own_recent_moments_or_a_peers(new_run, sav
     ]
 
 
+def test_a_restarted_script_tells_its_skipped_steps_also_in_a_continued_run(new_run):
+    run = new_run(script(epochs=4)).start().train(2)  # An epoch has 4 steps, and a round has 2.
+    run.kill(1)
+    run.start(1, returning=True).train(3, lost_at={"step": 4, "epoch": 1.0})
+    skip = {"worker": 1, "from": 4, "until": 6, "fromEpoch": 1, "untilEpoch": 1.5}
+    assert run.skips == {0: [], 1: [skip]}
+    run.skips.clear()
+    run.resume().train().finish()
+    assert run.skips == {0: [], 1: [skip]}
+
+
+def test_a_script_with_equal_steps_takes_none_until_the_checkpoint_of_a_stop(new_run):
+    run = new_run(script(epochs=200), delay=-1, fragments=2).start().train(3)
+    run.train(4, stop_round=6).train(1)
+    for statuses in run.statuses.values():
+        assert [each["steps"] > 0 for each in statuses[4:8]] == [False, False, False, True]
+
+
 @pytest.mark.parametrize("interface", ["sync", "steps"])
 def test_a_worker_that_returns_after_the_end_trains_no_more(new_run, interface):
     run = new_run(script(interface=interface)).start().train(1)

@@ -18,6 +18,9 @@ final class Absences {
     /** The kind of the mark of a worker that was not there at the start, as {@code workers-min} allows. */
     static final String VACANT = "worker_vacant";
 
+    /** The kind of the mark of a peer at its own pace that is lost with its last steps. */
+    static final String VANISHED = "peer_vanished";
+
     static final Set<String> LOST = Set.of("worker_lost", "peer_lost");
     static final Set<String> RETURNED = Set.of("worker_returned", "peer_returned");
 
@@ -29,6 +32,7 @@ final class Absences {
 
     private final List<Gap> gaps = new ArrayList<>();
     private final Set<Integer> declined = new HashSet<>();
+    private final Set<Integer> vanished = new HashSet<>();
 
     /** The newest mark of each node that has ever been absent. */
     private final Map<Integer, IncidentMark> newest = new HashMap<>();
@@ -48,7 +52,10 @@ final class Absences {
         if (mark.kind().equals(DECLINED)) {
             declined.add(mark.node());
             gaps.add(new Gap(mark.round(), mark.round()));
+        } else if (mark.kind().equals(VANISHED)) {
+            vanished.add(mark.node());
         } else if (RETURNED.contains(mark.kind())) {
+            vanished.remove(mark.node());
             IncidentMark left = newest.get(mark.node());
             if (left != null && !RETURNED.contains(left.kind()) && mark.round() > left.round()) {
                 gaps.add(new Gap(left.round(), mark.round()));
@@ -67,6 +74,10 @@ final class Absences {
     /** Whether a node that is missing at the end is lost or has no updates, and is not just late. */
     boolean hasFailed(int node) {
         return isLost(node) || declined.contains(node);
+    }
+
+    boolean hasVanished(int peer) {
+        return vanished.contains(peer);
     }
 
     /** Those that have ended. */

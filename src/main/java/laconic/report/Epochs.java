@@ -7,6 +7,7 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import laconic.node.event.LoopProgress;
 import laconic.node.event.LoopProgress.Field;
+import laconic.node.event.RunEvent;
 
 /** The passes of a run's scripts over their loader, by round. Between two lines of the progress they are estimated. */
 final class Epochs {
@@ -41,9 +42,14 @@ final class Epochs {
         return areKnown() ? (int) (byRound.lastEntry().getValue() + ROUNDING) : 0;
     }
 
-    boolean hasWholeOneBeside(List<Absences.Gap> gaps) {
+    boolean hasWholeOneBeside(List<Absences.Gap> gaps, List<RunEvent.Skipped> skips) {
         BitSet touched = new BitSet();
         gaps.forEach(gap -> touched.set((int) at(gap.from()), (int) at(gap.until()) + 1));
+        for (RunEvent.Skipped skip : skips) {
+            // A skip that ends with an epoch leaves the next one whole.
+            int until = (int) Math.clamp(Math.ceil(skip.untilEpoch() - ROUNDING), 1, whole() + 1);
+            touched.set(Math.min((int) (skip.fromEpoch() + ROUNDING), until - 1), until);
+        }
         return touched.nextClearBit(0) < whole();
     }
 

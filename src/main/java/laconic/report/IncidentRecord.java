@@ -44,12 +44,13 @@ final class IncidentRecord {
         Path file = directory.resolve(FILE);
         if (Files.exists(file)) {
             // On a cluster, the loops of slices train on while their hub is at an earlier round. No hub repeats a
-            // vacancy.
+            // vacancy, or knows who has vanished before its time.
             boolean hasHappened = trial.slices() != null && trial.experiment().hasLoop() && !trial.runsScripts();
             IncidentMark.read(file).stream()
                     .filter(mark -> mark.round() < round
                             || Double.isNaN(mark.round())
                             || hasHappened
+                            || mark.kind().equals(Absences.VANISHED)
                             || mark.kind().equals(Absences.VACANT))
                     .forEach(marks::add);
             IncidentMark.write(file, marks); // Later incidents may not happen again.
@@ -68,6 +69,13 @@ final class IncidentRecord {
                 trial.experiment().faults().fromFirstStep() && !mark.kind().equals(IncidentMark.FIRST_STEP);
         double origin = isLater ? FaultSummary.firstSteps(marks).reduce(0, (older, newer) -> newer) : 0;
         mark(new IncidentMark(mark.round(), origin + mark.timeS(), mark.kind(), mark.node()));
+    }
+
+    /** Only a peer has a model of its own. The mark lets a later leader know what the peers' mean lacks. */
+    void markVanished(int node, long round) throws IOException {
+        if (trial.experiment().gossips()) {
+            mark(new IncidentMark(round, Double.NaN, Absences.VANISHED, node));
+        }
     }
 
     private void mark(IncidentMark mark) throws IOException {

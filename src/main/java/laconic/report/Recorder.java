@@ -248,7 +248,9 @@ public final class Recorder implements Consumer<Report> {
                 for (IncidentMark each : ofFault) {
                     incidents.markFault(each);
                 }
-                if (printed.event() instanceof RunEvent.News news && !workers.isReplay()) {
+                if (printed.event() instanceof RunEvent.Vanished vanished) {
+                    incidents.markVanished(vanished.worker(), printed.round());
+                } else if (printed.event() instanceof RunEvent.News news && !workers.isReplay()) {
                     if (!repeatsOtherWorker(printed)) {
                         log.add(names().in(news));
                     }

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Collection;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -65,6 +66,7 @@ final class ScriptRecord {
     private Tally tally;
     private RunEvent.Untrained untrained = new RunEvent.Untrained(0, 0);
     private RunEvent.Lacking lacking = RunEvent.Lacking.NOBODY;
+    private final Set<RunEvent.Skipped> skips = new LinkedHashSet<>();
     private SiteSummary sites = new SiteSummary(List.of());
     private int exitCode;
 
@@ -109,6 +111,8 @@ final class ScriptRecord {
             untrained = counted;
         } else if (event instanceof RunEvent.Lacking found) {
             lacking = lacking.and(found);
+        } else if (event instanceof RunEvent.Skipped skipped) {
+            skips.add(skipped);
         } else if (event instanceof RunEvent.Output && !trial.runsScripts()) { // Else the scripts write these files.
             output.append(report.worker(), event.text());
         } else if (event instanceof RunEvent.Bar) {
@@ -183,6 +187,10 @@ final class ScriptRecord {
 
     RunEvent.Untrained untrained() {
         return untrained;
+    }
+
+    List<RunEvent.Skipped> skips() {
+        return List.copyOf(skips);
     }
 
     RunEvent.Lacking lacking() {

@@ -51,6 +51,17 @@ public record Setbacks(List<String> suffered, OptionalDouble rowsTrained) {
         return and(sums);
     }
 
+    /** With the steps that scripts have skipped when they started again. */
+    Setbacks withSkips(List<RunEvent.Skipped> skips) {
+        Stream<String> spans = skips.stream()
+                .filter(each -> each.from() >= 0)
+                .map(each -> "worker " + each.worker() + " from step " + each.from() + " to "
+                        + (each.until() == RunEvent.Skipped.END ? "the end" : each.until()));
+        List<String> sentences = new ArrayList<>();
+        add(sentences, "Steps were skipped, because scripts started again", spans.toList());
+        return and(sentences);
+    }
+
     /** With the warnings of states that were damaged or missing, and that no other worker could give back. */
     Setbacks withLostStates(Collection<RunEvent.Trouble> events) {
         return and(only(events, RunEvent.LostState.class).map(RunEvent::text).toList());

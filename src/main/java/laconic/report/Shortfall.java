@@ -12,6 +12,7 @@ import laconic.node.event.RunEvent;
  * Decides whether the model of a finished run is incomplete: it lacks rows, a site or a peer. A failure that has only cost time, or rows
  * that another epoch has trained, leaves the model complete.
  *
+ * @param skips as the scripts have told them
  * @param missing the nodes that were missing at the end, also those that never came
  * @param lacking as the hub of training loops has found it
  * @param lostSteps that were dealt or taken, and have not reached the model
@@ -21,6 +22,7 @@ import laconic.node.event.RunEvent;
 record Shortfall(
         Sharing sharing,
         Absences absences,
+        List<RunEvent.Skipped> skips,
         Epochs epochs,
         List<Report.Absent> missing,
         RunEvent.Lacking lacking,
@@ -77,12 +79,17 @@ record Shortfall(
     private List<Integer> lackedNodes() {
         boolean areTooFew = missing.size() > sharing.spare;
         IntPredicate isLacked = node -> switch (sharing.rows) {
-            case DEALT -> sharing.gossips && areTooFew && lacking.vanished().contains(node);
+            case DEALT -> sharing.gossips && areTooFew && hasVanished(node);
             case FIXED -> absences.hasFailed(node) || absences.hasNeverCome(node);
             case BROUGHT -> absences.hasFailed(node);
             case UNKNOWN -> absences.hasFailed(node) && areTooFew;
         };
         return missing.stream().map(Report.Absent::node).filter(isLacked::test).toList();
+    }
+
+    /** A hub knows only its own time. */
+    private boolean hasVanished(int peer) {
+        return lacking.vanished().contains(peer) || absences.hasVanished(peer);
     }
 
     private String ofNodes(List<Integer> nodes) {
@@ -103,8 +110,9 @@ record Shortfall(
             return Optional.of(steps + (steps == 1 ? " step has" : " steps have")
                     + " not reached it, and no other epoch had the same rows");
         }
-        boolean skips = sharing.hasLoop && sharing.rows != Rows.DEALT && epochs.areKnown();
-        return skips && !absences.gaps().isEmpty() && !epochs.hasWholeOneBeside(absences.gaps())
+        boolean maySkip = sharing.hasLoop && sharing.rows != Rows.DEALT && epochs.areKnown();
+        boolean hasSkipped = !absences.gaps().isEmpty() || !skips.isEmpty();
+        return maySkip && hasSkipped && !epochs.hasWholeOneBeside(absences.gaps(), skips)
                 ? Optional.of("the batches of a failed worker were skipped, and no epoch had all rows"
                         + " (with pace=\"own\" and the automatic settings, the others train such batches)")
                 : Optional.empty();

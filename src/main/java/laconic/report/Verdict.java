@@ -144,6 +144,7 @@ final class Verdict {
                 script.troubles(),
                 skips ? absences.missedRounds(Math.max(last.round(), modelRound), absent) : Map.of(),
                 skips ? Setbacks.rowsTrained(RunDirectory.progress(directory), trial.n()) : OptionalDouble.empty());
+        setbacks = setbacks.withSkips(isDealt ? List.of() : script.skips());
         if (script.tally() != null && finished != null && finished.isDeserted()) {
             steps = StepCount.of(
                             script.tally(),
@@ -181,6 +182,7 @@ final class Verdict {
         return new Shortfall(
                 sharing,
                 absences,
+                script.skips(),
                 epochs,
                 finished.absent(),
                 script.lacking(),

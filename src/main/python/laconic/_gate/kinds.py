@@ -170,6 +170,7 @@ def kinds(shared: Shared) -> list[Kind]:
                 **dict.fromkeys(["field bad", "field counts", "field suspects"], NUMBERS),
                 "field by_site": list_of(NUMBERS),
                 "field tally": FIGURES,
+                "field skips": list_of(FIGURES),
                 "value plan": one_of(NONE, PLAN),
                 "value waiting": record({"pass": list_of(NUMBER, at_most=3)}, others=NUMBER),
                 "meeting counts": list_of(NUMBER, at_most=2),
@@ -243,11 +244,12 @@ def _state(shared: Shared) -> Shape:
     """What a returning site gets of a `SavedState`."""
     return record(
         {
-            **numbers("left", "round", "taken", "unsent", "fragments", "surplus"),
+            **numbers("left", "round", "taken", "unsent", "fragments", "surplus", "epoch"),
             **numbers("site", "site_steps", "worker", "newest_first", "frozen_norms", "averaging"),
             **dict.fromkeys(["position", "pace", "multiples", "groups"], COUNTERS),
             "sites": list_of(SITE),
             "peaks": FIGURES,
+            "skips": list_of(FIGURES),
             "ties": PAIR,
             "loaders": LOADERS,
             "figures": dict_of(dict_of(one_of(NONE, PAIR))),

@@ -108,7 +108,7 @@ class Loop(ConnectedScript):
         self._tally = Tally(self)
         self._final_weights: Weights = lambda: None
         self._is_returning = False
-        self._may_refuse_absent = False  # until the first step of a new run, or of one from `--continue`
+        self._may_refuse_absent = False  # until the first step of a new run, or of one that goes on after a stop
         self._stepped_to: int | None = None  # the position after this worker's last dealt step of `run.steps`
 
     def start(
@@ -146,7 +146,8 @@ class Loop(ConnectedScript):
                     deals.accept()
                 self._join(request)
                 connection = self.connection
-                self._may_refuse_absent = connection.round <= connection.first_round or connection.is_continued
+                goes_on = connection.is_continued or self.recovery.follows_stop
+                self._may_refuse_absent = goes_on or connection.round <= connection.first_round
                 if self.pace:
                     self.refuse_absent()
             self.rounds.start_clock()
@@ -165,6 +166,8 @@ class Loop(ConnectedScript):
         without = "with fixed settings" if self.pace else 'without pace="own"'
         if connection.is_continued:
             remedy = f"type --members {workers}, and if a machine is gone, run a further laconic join on another one"
+        elif self.recovery.follows_stop:
+            remedy = "start all machines together, and if one is gone, run a further laconic join on another one"
         else:
             other = "take the automatic settings" if self.pace else 'add pace="own" to the script'
             remedy = f"{other}, or give --members a single number"
@@ -300,6 +303,7 @@ class Loop(ConnectedScript):
             self.flush_logged()
             self._tally.close(is_early=bool(early))
             self._tally.tell(self.pace, self.parts.accidents)
+            self.recovery.snapshots.skips.tell()  # The run may have got another leader.
             if self.pace:
                 self.parts.rate_comparison.compare(self.position.step, is_last=True)
             self.meetings.leave(needs_report=self._final_weights() is not None)

@@ -101,6 +101,7 @@ class Parts:
                 self._find_kept(),
                 script.settings.why_no_return,
                 script.plan,
+                script.status,
             )
         )
 

@@ -35,7 +35,14 @@ class EqualSteps:
     def wait(self) -> None:
         """Takes part in rounds meanwhile, because the slowest worker needs them."""
         connection, rounds = self._connection, self._rounds
-        if rounds.delay != AUTO or connection.sampled or not group.current.from_leader(self._is_ahead):
+        if rounds.delay != AUTO or connection.sampled:
+            return
+        # Nobody would repeat a step that the checkpoint of a stop lacks. So all steps are sent, and no new one begins.
+        while connection.round <= connection.stop_round and not connection.ended:
+            with rounds.waiting():
+                rounds.merge()
+                rounds.idle()
+        if not group.current.from_leader(self._is_ahead):
             return
         last = connection.round + WAIT_ROUNDS
         with rounds.holding():

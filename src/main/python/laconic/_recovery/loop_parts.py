@@ -21,6 +21,7 @@ from laconic._rounds.connection import Connection
 from laconic._rounds.meetings import Meetings
 from laconic._rounds.peers import Peers
 from laconic._rounds.rounds import Rounds
+from laconic._rounds.status import Status
 from laconic._script.position import Position
 from laconic._script.saved_objects import SavedObjects
 
@@ -47,6 +48,7 @@ class LoopParts:
     kept: list[str] | None  # if not None, these objects and all moments stay with this worker
     why_no_return: str | None  # for a script that cannot continue at a later step
     plan: PlanComparison
+    status: Status
 
     @property
     def is_sharded(self) -> bool:

@@ -51,6 +51,7 @@ class Recovery:
         # the moments that `prepare` has chosen, and whose they are
         self._prepared: tuple[Mapping[str, Any], str] | None = None
         self._has_stopped_with_others = False  # during `join`: whether the own state is that of a stop, and recent
+        self.follows_stop = False  # whether this process has begun with a run that goes on after a stop
         self.skipped = 0  # the steps that this process has left out to catch up
         self.needs_restart = False  # whether the script can catch up only as a new process, as with a trainer
         # makes a site's noise new in each process: equal noise in two updates would cancel
@@ -147,7 +148,8 @@ class Recovery:
         """Restores the state for this process's first round.
 
         The request says whether this process replaces one that has died during the run, and names the folder of the
-        run's states on a cluster. It also has the round and the step of this machine's last stop.
+        run's states on a cluster. It also has the round and the step of this machine's last stop, and the last position
+        that the process before has reported.
         """
         returning, folder = request.get("returning", False), request.get("folder")
         stop_round, stop_step = request.get("stopped") or (None, None)
@@ -204,6 +206,8 @@ class Recovery:
         if not own and round > connection.first_round and (returning or not connection.sampled):
             self._warn_of_own_part(folder)
         self._damage.tell_cost(own, has_state)
+        self._count_skips(request, own)
+        self.follows_stop = round == stop_round and not self._read
         if worker == 0 and self._state.target and not self._read:
             step = stop_step if round == stop_round else first_step_of(self.resumption.restored)
             connection.tell({"remark": f"The run goes on from step {step}, in round {round}."})
@@ -217,6 +221,14 @@ class Recovery:
         self.snapshots.load_buffers()
         self.saves.save_kept()
         self._meetings.publish(connection.round)
+
+    def _count_skips(self, request: Request, own: SavedState | None) -> None:
+        """After the run's end the script can tell nothing. The JVM then counts all its further steps."""
+        skips = self.snapshots.skips
+        skips.adopt(own or {})
+        if self._read or "lost_at" in request:
+            skips.on_return(position_of(own).step if own else 0, request.get("lost_at", {}))
+        skips.tell()
 
     def _warn_of_own_part(self, folder: str | None) -> None:
         """A new site has nothing to lose, and damaged states have a warning of their own."""
@@ -234,6 +246,7 @@ class Recovery:
         """
         is_due, step = self._state.missed and self._state.is_in(Phase.TRAINING), self._position.step
         if is_due:
+            epoch = self.snapshots.skips.epoch
             self._state.on("catch up")
             with self._rounds.waiting():
                 self._copy_peer(None if self._objects.sharded else object_states.states_of(self._objects.all), is_ahead)
@@ -242,6 +255,7 @@ class Recovery:
             self.snapshots.load_buffers()
             self.saves.save_kept()
             self.skipped += self._position.step - step
+            self.snapshots.skips.on_caught_up(step, epoch)
         return is_due and self._state.target is not None
 
     def _copy_peer(

@@ -38,6 +38,10 @@ class SavedState(TypedDict, total=False):
     surplus: int  # of `Meetings`
     averaging: bool  # whether a meeting waits for the mean of the models
 
+    # Of `Skips`.
+    epoch: float
+    skips: list[dict[str, float]]
+
     # Tensors beside the common model.
     buffers: dict[str, Any]  # those that have changed
     frozen_norms: bool

@@ -15,6 +15,7 @@ from laconic._recovery.loop_parts import LoopParts
 from laconic._recovery.pass_ends import PassEnds
 from laconic._recovery.resumption import Resumption
 from laconic._recovery.saved_state import SavedState, position_of
+from laconic._recovery.skips import Skips
 from laconic._rounds.frozen_norms import FrozenNorms
 from laconic._rounds.rounds import AUTO
 from laconic._script import object_states
@@ -33,6 +34,7 @@ class Snapshots:
         self.resumption = Resumption(
             parts.connection, parts.position, parts.objects, parts.buffers, parts.copies, parts.late
         )
+        self.skips = Skips(parts.connection, parts.rounds, parts.position, parts.status)
         self.norms = FrozenNorms(parts.peers, parts.buffers, parts.buffer_rounds)
         self.pace: OwnPace | None = None
         self._figures, self._statistics = parts.figures, parts.statistics
@@ -85,6 +87,7 @@ class Snapshots:
         buffers = self._buffers
         return {
             **self._place(),
+            **self.skips.saved(),
             "round": self._connection.round,
             "taken": self._rounds.taken if self._rounds.delay else 0,
             "unsent": self._rounds.unsent,
@@ -144,6 +147,7 @@ class Snapshots:
         target = position_of(saved)
         self._state.on_loaded(target)
         self._pass_ends.clear()
+        self.skips.restore(saved)
         self._position.step, self._position.verdicts = target.step, target.verdicts
         self.saved_step = self.merged_step = target.step
         self._meetings.surplus = saved.get("surplus", 0)

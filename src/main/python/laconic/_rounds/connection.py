@@ -46,6 +46,7 @@ class Connection:
         self.effective_workers = 1.0  # all workers' steps in a second, divided by those of the fastest
         self.reachable_workers = 1
         self.workers_min = 1  # the workers that suffice to train
+        self.stop_round = -1  # the round of the checkpoint that a stop has asked for
         self.spoiling = 1.0  # the factor by which an injected fault multiplies the learning rate
         self._request: Request | None = None  # the request for steps, until the loop has replied
         self._handling = False  # whether any other request is being handled
@@ -101,6 +102,7 @@ class Connection:
                 self.effective_workers = request.get("effective", self.sharing.workers)
                 self.reachable_workers = request.get("reachable", self.sharing.workers)
                 self.workers_min = request.get("workers_min", self.sharing.workers)
+                self.stop_round = request.get("stop_round", -1)
                 self.spoiling = request.get("spoil", 1.0)
                 if request.get("stop"):
                     self.state.on_stop_request()

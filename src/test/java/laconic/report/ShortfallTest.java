@@ -20,6 +20,7 @@ class ShortfallTest {
 
     private final List<IncidentMark> marks = new ArrayList<>();
     private final List<Report.Absent> missing = new ArrayList<>();
+    private final List<RunEvent.Skipped> skips = new ArrayList<>();
     private RunEvent.Lacking lacking = RunEvent.Lacking.NOBODY;
     private boolean gossips;
     private int spare;
@@ -42,6 +43,7 @@ class ShortfallTest {
         return new Shortfall(
                 new Shortfall.Sharing(rows, true, gossips, spare),
                 new Absences(marks),
+                skips,
                 new Epochs(new LoopProgress(List.of(last)), 100),
                 missing,
                 lacking,
@@ -95,6 +97,27 @@ class ShortfallTest {
                 .isEqualTo(isLacked);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "1, 0.4, 0.5, true",
+        "1, 0.4, 2147483647, true",
+        "2, 0.4, 1, false",
+        "2, 0.4, 1.1, true",
+        "2, 1, 2147483647, false",
+        "2, 0.9, 2147483647, true",
+        "3, 0.9, 1.2, false",
+        "NaN, 0, 0, false"
+    })
+    void theStepsThatAScriptHasSkippedAreMissingUnlessAnEpochHadAllRows(
+            double epochs, double from, double until, boolean isIncomplete) {
+        skips.add(new RunEvent.Skipped(1, 40, 50, from, until));
+
+        assertThat(sentence(Double.isNaN(epochs) ? Rows.UNKNOWN : Rows.FIXED, epochs)
+                        .isPresent())
+                .isEqualTo(isIncomplete);
+        assertThat(sentence(Rows.DEALT, epochs)).isEmpty();
+    }
+
     @Test
     void aKilledPeerIsLackedButNotOneThatHasHandedOver() {
         gossips = true;
@@ -105,6 +128,18 @@ class ShortfallTest {
         assertThat(sentence(Rows.DEALT, 10))
                 .hasValue("the run has finished, but its model is incomplete: peer 1 was missing at the end,"
                         + " so the peers' mean lacks its last steps");
+    }
+
+    @Test
+    void aPeerThatWasKilledUnderAnEarlierLeaderIsLackedUnlessItHasReturned() {
+        gossips = true;
+        mark(10, "peer_vanished");
+        stayAway("peer_lost");
+        assertThat(sentence(Rows.DEALT, 10)).isPresent();
+
+        mark(92, "peer_returned");
+        mark(95, "peer_lost");
+        assertThat(sentence(Rows.DEALT, 10)).isEmpty();
     }
 
     @Test

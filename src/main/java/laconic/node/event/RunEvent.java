@@ -12,6 +12,8 @@ public sealed interface RunEvent
                 RunEvent.Refused,
                 RunEvent.Untrained,
                 RunEvent.Lacking,
+                RunEvent.Vanished,
+                RunEvent.Skipped,
                 RunEvent.Accident,
                 RunEvent.LossAlarm,
                 RunEvent.Awaited,
@@ -64,6 +66,21 @@ public sealed interface RunEvent
         public Lacking and(Lacking later) {
             return new Lacking(later.clause == null ? clause : later.clause, later.vanished);
         }
+    }
+
+    /** A worker at its own pace is lost, and has not handed over its last steps. */
+    record Vanished(int worker) implements RunEvent {}
+
+    /**
+     * A worker has skipped steps, and no other worker takes them. The scripts may tell that several times.
+     *
+     * @param from the first of these steps; negative for an absent machine, whose rounds the run counts
+     * @param until the step at which the worker went on; {@link #END} if it never did
+     * @param fromEpoch in epochs, such as 1.5
+     */
+    record Skipped(int worker, long from, long until, double fromEpoch, double untilEpoch) implements RunEvent {
+
+        public static final int END = Integer.MAX_VALUE;
     }
 
     /** A worker's state was not finite, or its update was far too large. A warning has the words. */

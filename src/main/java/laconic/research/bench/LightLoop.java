@@ -229,9 +229,6 @@ final class LightLoop implements Loop, Loop.Hands, Gradients {
     public void onBoard(Board board) {}
 
     @Override
-    public void onReachable(int workers) {}
-
-    @Override
     public boolean hasTrained() {
         return true;
     }

@@ -47,7 +47,7 @@ final class Noticeboard {
     private final SiteWatch sites;
     private final MixingWatch mixing;
     private volatile boolean isStopping;
-    private boolean areAllReachable = true;
+    private final BitSet reached = new BitSet();
     private List<String> toldAwaited = List.of();
     /** Null at first, so that the first report replaces the GPUs that an earlier hub has reported. */
     private Gpus toldGpus;
@@ -66,6 +66,7 @@ final class Noticeboard {
         this.mixing = mixing;
         this.sites = sites;
         this.workers = workers;
+        reached.set(0, workers);
         this.meter = meter;
         this.calibration = calibration;
         this.events = events;
@@ -82,7 +83,7 @@ final class Noticeboard {
         Map<Integer, Hand.Board> hands = new TreeMap<>();
         note.hands().forEach((lane, hand) -> {
             Dealer dealer = dealers.computeIfAbsent(lane, absent -> new Dealer(Numbers.Lane.of(lane)));
-            dealer.onReachable(areAllReachable && !restarts.isAnyGivenUp());
+            dealer.onReachable(reached.cardinality() == workers && !restarts.isAnyGivenUp());
             hands.compute(lane, (same, none) -> dealer.answer(worker, hand, nanos));
             if (dealer.awaited() == worker) {
                 waits.onAwaited(worker, hand.stride().host(), nanos);
@@ -125,7 +126,8 @@ final class Noticeboard {
                 meter.arrivedRound(),
                 sites.pin(worker),
                 losses.hear(worker, note.status().jump()),
-                isExcused);
+                isExcused,
+                Math.max(1, reached.cardinality()));
     }
 
     /** The workers whose scripts start again. */
@@ -157,9 +159,11 @@ final class Noticeboard {
     }
 
     void onPeers(BitSet reachable) {
-        areAllReachable = reachable.nextClearBit(0) >= workers;
         for (int worker = reachable.nextClearBit(0); worker < workers; worker = reachable.nextClearBit(worker + 1)) {
             int lost = worker;
+            if (deals() && drawing.get(lost) && reached.get(lost)) {
+                events.accept(new RunEvent.Vanished(lost));
+            }
             dealers.values().forEach(dealer -> dealer.onLost(lost));
             restarts.onLost(lost);
             meter.onLost(lost);
@@ -167,6 +171,8 @@ final class Noticeboard {
             sites.onLost(lost);
             gpus.remove(lost);
         }
+        reached.clear();
+        reached.or(reachable.get(0, workers));
     }
 
     void onEnd() {

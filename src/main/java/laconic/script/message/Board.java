@@ -13,6 +13,7 @@ import laconic.script.deal.Hand;
  * @param pin null if the hub does not know
  * @param jumps what the hub knows of {@link Note.Status#jump}s
  * @param isExcused whether the run goes on without this worker's script, while that starts again
+ * @param reachable the number of workers that the hub can reach. No worker learns that in another way
  */
 public record Board(
         Map<Integer, Hand.Board> hands,
@@ -21,7 +22,8 @@ public record Board(
         long arrivedRound,
         Pin pin,
         Jumps jumps,
-        boolean isExcused) {
+        boolean isExcused,
+        int reachable) {
 
     /**
      * @param areInDoubt whether a worker's jump may have spoiled the model, so that the model from before that jump must stay

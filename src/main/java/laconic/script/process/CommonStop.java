@@ -78,11 +78,13 @@ final class CommonStop {
      * training, so a stop that may be refused tries the disks first.
      *
      * @param hasCheckpoints false if a single server stores the model, and the scripts only their states
+     * @param drains whether the scripts need a turn without steps first, because no dealer would give out their unsent steps again
      * @return null if nothing is written, and nothing is known to be in the way
      */
-    KeptAtStop checkpointAll(boolean hasCheckpoints, boolean hasOwnData, boolean mayRefuse) {
+    KeptAtStop checkpointAll(boolean hasCheckpoints, boolean hasOwnData, boolean drains, boolean mayRefuse) {
         CommonCheckpoint rule = new CommonCheckpoint(hasOwnData || gossips);
-        Answers<LoopRequest.Saved> saved = hasCheckpoints ? requestOneRound(mayRefuse) : new Answers<>(List.of());
+        Answers<LoopRequest.Saved> saved =
+                hasCheckpoints ? requestOneRound(drains ? drainRounds() : 0, mayRefuse) : new Answers<>(List.of());
         KeptAtStop kept = rule.of(saved.arrived()).orElse(null);
         boolean isInDoubt = kept == null
                 || kept.isWritten() && rule.needsAll() && !saved.all().isDone();
@@ -100,9 +102,17 @@ final class CommonStop {
         return kept;
     }
 
+    /** 0 if the stop has no time for a turn. The checkpoint matters more. */
+    private int drainRounds() {
+        long needed = times.turnNanos() + 4 * times.roundNanos();
+        long allowed = Notice.current()
+                .limit(Notice.Wait.COMMON_CHECKPOINT, times.lastTurn().toNanos());
+        return gossips || needed > allowed ? 0 : times.turnRounds() + 1;
+    }
+
     /** Quick rounds may outrun a request. The continued run would then move a model, so a second request names a later round. */
-    private Answers<LoopRequest.Saved> requestOneRound(boolean mayRefuse) {
-        int lead = times.roundNanos() < RoundTimes.QUICK_ROUND_NANOS ? 2 : 1;
+    private Answers<LoopRequest.Saved> requestOneRound(int drainRounds, boolean mayRefuse) {
+        int lead = drainRounds + (times.roundNanos() < RoundTimes.QUICK_ROUND_NANOS ? 2 : 1);
         Answers<LoopRequest.Saved> saved = request(lead, mayRefuse);
         boolean mayRepeat =
                 !gossips && !Notice.current().isRunning() && saved.all().isDone();

@@ -377,6 +377,7 @@ final class LoopProcess {
     private Map<String, Object> fieldsOfLoop() {
         Map<String, Object> all = new HashMap<>(Map.of("returning", process.isRestarted, "depart", departing));
         all.putAll(fields);
+        all.putAll(published.fieldsOfRestart());
         return all;
     }
 

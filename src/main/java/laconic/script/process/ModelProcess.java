@@ -260,6 +260,7 @@ public final class ModelProcess implements AutoCloseable {
             return session;
         }
         isRestarted = true;
+        published.onRestart();
         ChannelSession again = ChannelSession.open(source, setup, timeout, requests, false);
         if (threads > 0) {
             again.limitThreads(threads);

@@ -66,6 +66,9 @@ final class PublishedState {
 
     volatile JsonNode position = NullNode.instance;
 
+    /** The last position of a script that has died, until its new process has told what it skips; else null. */
+    private volatile JsonNode lostAt;
+
     /** Until the node takes them. */
     final AtomicReference<Logged> logged = new AtomicReference<>(Logged.NONE);
 
@@ -104,6 +107,27 @@ final class PublishedState {
         return new Note.Status(checkpoints.newest().round(), checkpoints.jump(), earlyEnd, tally, name);
     }
 
+    /** A script that has taken its last step has none to skip. */
+    void onRestart() {
+        lostAt = lostAt == null && tally == null ? position : lostAt;
+    }
+
+    /** The field that tells a new process where the last one was. */
+    Map<String, Object> fieldsOfRestart() {
+        JsonNode at = lostAt;
+        return at == null ? Map.of() : Map.of("lost_at", at.isNull() ? Map.of() : at);
+    }
+
+    /** The training is over. A script that is still on its way back has skipped all further steps. */
+    void onEnd(int worker) {
+        JsonNode at = lostAt;
+        if (at != null) {
+            int end = RunEvent.Skipped.END;
+            double epoch = at.path("epoch").asDouble();
+            notices.add(new RunEvent.Skipped(worker, at.path("step").asLong(), end, epoch, end));
+        }
+    }
+
     /** Records a progress line of the loop. */
     void onProgress(JsonChannel.Line line) {
         JsonNode fields = line.fields();
@@ -135,6 +159,9 @@ final class PublishedState {
                     fields.get("round").longValue(), fields.get("unkept").textValue());
         } else if (fields.has("tally")) {
             tally = JSON.convertValue(fields.get("tally"), Tally.class);
+        } else if (fields.has("skips")) {
+            lostAt = null;
+            notices.addAll(List.of(JSON.convertValue(fields.get("skips"), RunEvent.Skipped[].class)));
         } else if (fields.has("accident")) {
             notices.add(new RunEvent.Accident(fields.get("is_set_aside").booleanValue()));
         } else if (fields.has("evaluates")) {

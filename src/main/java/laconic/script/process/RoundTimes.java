@@ -80,6 +80,10 @@ final class RoundTimes {
         return asked.roundNanos();
     }
 
+    int turnRounds() {
+        return (int) asked.turnRounds();
+    }
+
     long turnNanos() {
         Asked last = asked;
         return last.turnRounds() * last.roundNanos();

@@ -15,6 +15,9 @@ import laconic.script.worker.Peers;
 /** Translates the calls between a script and the other nodes, in both directions. */
 final class ScriptCalls {
 
+    /** A field of the requests for steps: a script with equal steps takes none until the checkpoint of this round. */
+    static final String STOP_ROUND = "stop_round";
+
     private final int worker;
     private final ModelProcess script;
     private final PublishedState published;
@@ -94,6 +97,7 @@ final class ScriptCalls {
         } else if (request instanceof LoopRequest.NameDevice) {
             return script.begun().handle((model, e) -> model == null ? null : model.device());
         } else if (request instanceof LoopRequest.Checkpoint it && !published.away) {
+            process.fields.put(STOP_ROUND, it.round());
             return stop.request(it);
         } else if (request instanceof LoopRequest.ProbeDisk && !published.away) {
             return stop.probe();
@@ -103,6 +107,7 @@ final class ScriptCalls {
             }
             return stop.agree(it);
         } else if (request instanceof LoopRequest.TrainOn) {
+            process.fields.remove(STOP_ROUND);
             stop.cancel();
         } else if (request instanceof LoopRequest.StoredChoice && machine.automatic() instanceof EarlierChoice it) {
             return CompletableFuture.completedFuture(it.stored());

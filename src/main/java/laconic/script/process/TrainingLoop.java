@@ -120,6 +120,7 @@ public final class TrainingLoop implements Loop {
         script.isRestarted |= of.returning();
         process.fields.putAll(
                 Map.of("sampled", of.sampled(), "first", of.firstRound(), "workers_min", of.workersMin()));
+        process.fields.remove(ScriptCalls.STOP_ROUND);
         process.fields.put("deadline", of.hasDeadline());
         process.fields.compute("folder", (key, before) -> Objects.toString(of.folder(), null));
         Optional<CheckpointFolders> folders = machine.checkpointFolders(worker);
@@ -216,7 +217,8 @@ public final class TrainingLoop implements Loop {
             return isPinned() ? new KeptAtStop.Pinned() : null;
         }
         boolean hasOwnData = machine.begun().join().ownData();
-        return commonStop.checkpointAll(joined.settings().hasCheckpoints(), hasOwnData, mayRefuse);
+        boolean drains = machine.automatic() != null && !machine.begun().join().ownPace();
+        return commonStop.checkpointAll(joined.settings().hasCheckpoints(), hasOwnData, drains, mayRefuse);
     }
 
     /** Keeps this worker's newest model and its script's state, before the worker ends. The result is that of {@link StopCheckpoint#write}. */
@@ -375,8 +377,10 @@ public final class TrainingLoop implements Loop {
         }
         if (board.effectiveWorkers() > 0) {
             effectiveWorkers = board.effectiveWorkers();
-            process.fields.put("effective", effectiveWorkers);
         }
+        // For scale_lr, workers that take equally many steps all count fully.
+        process.fields.put("effective", Double.isNaN(effectiveWorkers) ? board.reachable() : effectiveWorkers);
+        process.fields.put("reachable", board.reachable());
     }
 
     /** As {@link laconic.node.Gradients#effectiveWorkers}. */
@@ -387,13 +391,6 @@ public final class TrainingLoop implements Loop {
     /** As {@link laconic.script.worker.LoopCheckpoints#isPostponed}. */
     boolean postponesCheckpoint(long round) {
         return published.checkpoints.isPostponed(round);
-    }
-
-    @Override
-    public void onReachable(int workers) {
-        // For scale_lr, workers that take equally many steps all count fully.
-        process.fields.put("effective", Double.isNaN(effectiveWorkers) ? workers : effectiveWorkers);
-        process.fields.put("reachable", workers);
     }
 
     @Override
@@ -425,6 +422,9 @@ public final class TrainingLoop implements Loop {
     @Override
     public CompletableFuture<Boolean> takeFinalModel(Ranges replica) {
         isEnding = true;
+        if (!joined.settings().sampled() && !joined.settings().hasDeadline()) {
+            published.onEnd(worker);
+        }
         return machine.start(worker).thenCompose(started -> models.takeFinal(replica));
     }
 

@@ -52,6 +52,7 @@
  * {progress, kept: round, kept_step}; the state beside a checkpoint is on the disk
  * {progress, early: a clause}; where and why the script ends before its last step
  * {progress, tally: a {@link laconic.node.event.Tally}}; the script has ended
+ * {progress, skips: a list of {@link laconic.node.event.RunEvent.Skipped}}; answers the position {@code lost_at} of a {@code steps}
  * {progress, ask: "values", key, round}; as "gather", but each caller gets the present values
  * {progress, ask: "begin gather", key, round}, {progress, ask: "fetched", wait}; a brief gather in the background, and its result or null
  * {progress, understood: a sentence}, {progress, remark: a sentence}, {progress, warning: a sentence}

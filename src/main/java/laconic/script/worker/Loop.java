@@ -71,8 +71,6 @@ public interface Loop {
 
     void onBoard(Board board);
 
-    void onReachable(int workers);
-
     /** Comes twice a second, with the run's time. */
     default void onTick(long nanos) {}
 

@@ -1,6 +1,5 @@
 package laconic.script.worker;
 
-import java.util.BitSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
@@ -233,14 +232,6 @@ public final class LoopNode extends NodeWrapper {
             } else if (!calls.onTimer(timer, out) && !isStopped) {
                 node.onTimer(timer, this);
             }
-        });
-    }
-
-    @Override
-    public void onPeers(BitSet reachable, Outbox out) {
-        on(out, () -> {
-            loop.onReachable(Math.max(1, reachable.get(0, plan.n()).cardinality()));
-            node.onPeers(reachable, this);
         });
     }
 

@@ -491,11 +491,6 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
     }
 
     @Override
-    public void onReachable(int workers) {
-        // Only scale_lr needs that.
-    }
-
-    @Override
     public boolean hasTrained() {
         return hand != null;
     }
