@@ -171,6 +171,7 @@ class Loop(ConnectedScript):
         else:
             other = "take the automatic settings" if self.pace else 'add pace="own" to the script'
             remedy = f"{other}, or give --members a single number"
+        connection.tell({"refuses_run": True})
         raise UsageError(
             f"only {here} of {workers} workers are here, and {without} nobody would train the others' rows: {remedy}"
         )

@@ -66,6 +66,9 @@ final class PublishedState {
 
     volatile JsonNode position = NullNode.instance;
 
+    /** Whether the script's refusal is about the whole run, and not about this machine. */
+    volatile boolean refusesRun;
+
     /** The last position of a script that has died, until its new process has told what it skips; else null. */
     private volatile JsonNode lostAt;
 
@@ -162,6 +165,8 @@ final class PublishedState {
         } else if (fields.has("skips")) {
             lostAt = null;
             notices.addAll(List.of(JSON.convertValue(fields.get("skips"), RunEvent.Skipped[].class)));
+        } else if (fields.has("refuses_run")) {
+            refusesRun = true;
         } else if (fields.has("accident")) {
             notices.add(new RunEvent.Accident(fields.get("is_set_aside").booleanValue()));
         } else if (fields.has("evaluates")) {

@@ -232,7 +232,7 @@ public final class TrainingLoop implements Loop {
 
     /** Why this machine cannot take part, although the others can; null if it can. Lines of the script's output may follow. */
     public String refusalOfScript() {
-        return errorOfSetUp().orElseGet(() -> isReturning() ? script.errors.refusal() : null);
+        return errorOfSetUp().orElseGet(() -> isReturning() && !published.refusesRun ? script.errors.refusal() : null);
     }
 
     private Optional<String> errorOfSetUp() {
@@ -328,7 +328,8 @@ public final class TrainingLoop implements Loop {
     @Override
     public String refusal() {
         // The refusal of a worker that returns, or of one machine's set-up, must not end the run.
-        return script.isRestarted || errorOfSetUp().isPresent() ? null : script.errors.refusal();
+        boolean isOwn = script.isRestarted && !published.refusesRun;
+        return isOwn || errorOfSetUp().isPresent() ? null : script.errors.refusal();
     }
 
     @Override

@@ -50,6 +50,7 @@
  * {progress, unsaved: a sentence}; the script cannot write this machine's copy of the result
  * {progress, ask: "stop"}; each loop's next {@code steps} sets {@code stop}
  * {progress, kept: round, kept_step}; the state beside a checkpoint is on the disk
+ * {progress, refuses_run}; the refusal that follows ends the run, also if this worker has returned
  * {progress, early: a clause}; where and why the script ends before its last step
  * {progress, tally: a {@link laconic.node.event.Tally}}; the script has ended
  * {progress, skips: a list of {@link laconic.node.event.RunEvent.Skipped}}; answers the position {@code lost_at} of a {@code steps}
