@@ -220,8 +220,7 @@ public final class LocalServer implements ServerPort {
     public CompletableFuture<Boolean> takeOver(RunCopy before, boolean hasSurvivors, List<String> warnings) {
         return calls.get(() -> {
             JoinState opened = state.orElseThrow();
-            seat.directories()
-                    .takeOver(opened, number, before, serverOf(before).orElseThrow(), hasSurvivors);
+            seat.directories().takeOver(opened, number, before, serverOf(before).orElseThrow(), hasSurvivors);
             if (!before.address().equals(address)) {
                 predecessor = Optional.of(new LeaderFile(opened.folder()).describe(before.address()));
             }
