@@ -47,7 +47,7 @@ class WorkerFoldersTest {
 
         assertThatThrownBy(() -> disk.write(new StateWriter().saved()))
                 .isInstanceOf(WorkerDisk.Failure.class)
-                .hasMessageContaining(file.toString());
+                .hasMessage("Not a directory");
     }
 
     @Test
