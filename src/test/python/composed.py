@@ -64,7 +64,7 @@ SCHEDULES = {
 }
 WARM_UP = 21
 
-MISTAKES = {"modulo": "run.every(k)", "own count": "compute it from run.step", "same batches": "same batches"}
+MISTAKES = {"modulo": "run.every(k)", "own count": "Compute it from run.step", "same batches": "same batches"}
 """What Laconic cannot mend, with the words of its warning."""
 
 OF_RATES = {

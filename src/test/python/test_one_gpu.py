@@ -126,11 +126,11 @@ def test_equal_batches_are_refused_in_spite_of_dropout_and_a_warm_up(finished):
     }
 
 
-def test_a_schedule_of_the_scripts_own_that_counts_its_calls_is_refused(finished):
+def test_a_schedule_of_the_scripts_own_that_counts_its_calls_is_named(finished):
     run = finished(
         script("for step in run.steps(20):\n    optimizer.step()\n    optimizer.param_groups[0]['lr'] *= 0.9")
     )
-    assert run.errors and all("compute it from run.step" in each["error"] for each in run.errors.values())
+    assert run.warnings and all("Compute it from run.step" in each for each in run.warnings)
 
 
 @pytest.mark.parametrize(

@@ -1,6 +1,7 @@
 """Compares the workers' first steps under `pace="own"`.
 
-They are at different positions, so equal inputs or rates are a mistake, and the script is refused.
+They are at different positions, so equal inputs are a mistake, and the script is refused. Equal rates are a warning,
+because a sound schedule that changes every few steps can look the same.
 """
 
 from __future__ import annotations
@@ -29,8 +30,8 @@ SAME_BATCHES = (
     "or write run.shard(loader)"
 )
 SAME_RATES = (
-    'the learning rate follows each worker\'s own count of steps, so with pace="own" it would lag behind the run: '
-    "compute it from run.step, as in schedule.step_update(run.step), or take a schedule of torch.optim"
+    'The learning rate follows each worker\'s own count of steps, so with pace="own" it lags behind the run. '
+    "Compute it from run.step, as in schedule.step_update(run.step), or take a schedule of torch.optim."
 )
 
 
@@ -84,7 +85,7 @@ class FirstSteps:
                 and len(set(self._rates)) == STEPS
                 and other["rates"] == self._rates
             ):
-                self._connection.fail(UsageError(SAME_RATES))
+                self._connection.warn_once(SAME_RATES)
             if other["inputs"] == inputs and len(set(inputs) - {""}) == STEPS and not is_site:
                 self._connection.fail(UsageError(SAME_BATCHES))
             # These may also be chance, or a script whose every step takes all data.
