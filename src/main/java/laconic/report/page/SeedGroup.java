@@ -1,6 +1,7 @@
 package laconic.report.page;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -17,14 +18,21 @@ import laconic.report.directory.Run;
  */
 public record SeedGroup(String label, List<Integer> members, CurveStyle style) {
 
-    /** Groups runs, in order of first appearance. A repeated run with the same seed counts once. */
+    /**
+     * Groups runs, in order of first appearance. A repeated run counts once. Another result with the same seed gets a further group,
+     * because its script may have been edited.
+     */
     public static List<SeedGroup> of(List<Run> runs) {
         Map<String, List<Integer>> members = new LinkedHashMap<>();
+        Map<String, List<Run>> ofSeeds = new HashMap<>();
         for (int i = 0; i < runs.size(); i++) {
-            List<Integer> group = members.computeIfAbsent(identity(runs.get(i)), key -> new ArrayList<>());
             Run run = runs.get(i);
-            if (group.stream().noneMatch(k -> isRepeat(runs.get(k), run))) {
-                group.add(i);
+            String identity = identity(run);
+            List<Run> earlier = ofSeeds.computeIfAbsent(run.seed() + "\n" + identity, key -> new ArrayList<>());
+            if (earlier.stream().noneMatch(each -> isRepeat(each, run))) {
+                members.computeIfAbsent(earlier.size() + "\n" + identity, key -> new ArrayList<>())
+                        .add(i);
+                earlier.add(run);
             }
         }
         List<String> names = Comparison.names(runs);
@@ -46,9 +54,7 @@ public record SeedGroup(String label, List<Integer> members, CurveStyle style) {
 
     private static boolean isRepeat(Run one, Run other) {
         Object digest = one.summary().get("digest");
-        return one.seed() == other.seed()
-                && digest != null
-                && digest.equals(other.summary().get("digest"));
+        return digest != null && digest.equals(other.summary().get("digest"));
     }
 
     /** Everything but the seed and what was computed from it: digests, and numbers of more digits than a person writes. */

@@ -53,6 +53,15 @@ class SeedGroupTest {
     }
 
     @Test
+    void anotherResultWithTheSameSeedIsNoFurtherSeed() {
+        Run first = new Run("a", "mcm", 1, List.of(new Row()), Map.of("digest", "0f"), experiment(1, "4"));
+        Run edited = new Run("a", "mcm", 1, List.of(new Row()), Map.of("digest", "1f"), experiment(1, "4"));
+        assertThat(SeedGroup.of(List.of(first, edited)))
+                .extracting(SeedGroup::members)
+                .containsExactly(List.of(0), List.of(1));
+    }
+
+    @Test
     void aRepeatedRunIsNoFurtherSeed() {
         Run first = new Run("a", "mcm", 1, List.of(new Row()), Map.of("digest", "0f"), experiment(1, "4"));
         Run other = new Run("a", "mcm", 2, List.of(new Row()), Map.of("digest", "1f"), experiment(2, "4"));
