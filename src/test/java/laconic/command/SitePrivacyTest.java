@@ -1,6 +1,7 @@
 package laconic.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
@@ -155,6 +156,8 @@ class SitePrivacyTest {
             assertThat(job)
                     .contains("\"site\":\"north\"", "\"site\":\"south\"", ERROR_LINE)
                     .doesNotContainPattern(MARK);
+            assertThatThrownBy(() -> fetch(page.replaceFirst("\\w+/$", "job.json")))
+                    .hasMessageContaining("403");
             assertThat(fetch(page + "/live.json")).contains("the first machine").doesNotContainPattern(MARK);
         }
     }

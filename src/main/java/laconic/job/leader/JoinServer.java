@@ -18,6 +18,7 @@ import laconic.job.setup.JoinSetup;
 import laconic.job.setup.TrainingCheck;
 import laconic.node.Node;
 import laconic.node.Report;
+import laconic.process.PageKey;
 import laconic.store.RunHead;
 import laconic.store.RunLog;
 import laconic.store.RunRecord;
@@ -87,6 +88,11 @@ final class JoinServer extends ClusterProgram {
     /** Assigns the first workers to these members. */
     void assignFirstWorkers(List<String> members) {
         firstMembers = members;
+    }
+
+    @Override
+    public PageKey pageKey() {
+        return PageKey.ofProcess();
     }
 
     @Override

@@ -23,7 +23,6 @@ import laconic.method.GossipMethod;
 import laconic.network.routing.Endpoint;
 import laconic.network.routing.ServerEndpoint;
 import laconic.node.ScriptQuestion;
-import laconic.process.PageKey;
 import laconic.process.Scripts;
 import laconic.report.Recorder;
 import laconic.report.metrics.RunOutline;
@@ -75,11 +74,6 @@ public class ClusterProgram implements Program.Assembler {
     @Override
     public Optional<Supplier<String>> jobPage() {
         return jobPage;
-    }
-
-    @Override
-    public PageKey pageKey() {
-        return PageKey.ofProcess();
     }
 
     private void checkAnnounced(String text) {

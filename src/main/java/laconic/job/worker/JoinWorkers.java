@@ -29,6 +29,7 @@ import laconic.job.training.Training;
 import laconic.node.Report;
 import laconic.node.ScriptQuestion;
 import laconic.node.WorkerDisk;
+import laconic.process.PageKey;
 import laconic.process.Timeouts;
 import laconic.report.FaultSummary;
 import laconic.script.message.KeptAtStop;
@@ -93,6 +94,11 @@ public final class JoinWorkers extends ClusterProgram {
 
     public boolean isBesideServer() {
         return setting.isBesideServer;
+    }
+
+    @Override
+    public PageKey pageKey() {
+        return PageKey.ofProcess();
     }
 
     @Override
