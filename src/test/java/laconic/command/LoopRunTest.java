@@ -196,12 +196,10 @@ class LoopRunTest {
         Cli resumed = Cli.run("resume", run);
 
         assertThat(resumed.code()).as(resumed.err()).isZero();
-        assertThat(resumed.err().lines().filter(line -> line.startsWith("warning: ")))
-                .as("it was broken, and then corrected")
-                .singleElement()
-                .asString()
-                .contains("The script has changed");
-        assertThat(resumed.err()).contains("1 warning from earlier in this run");
+        assertThat(resumed.err())
+                .as("the broken script has never trained")
+                .doesNotContain("warning: ")
+                .contains("1 warning from earlier in this run");
         assertThat(summary().get("round").asInt()).isEqualTo(6);
         assertThat(summary().get("loss").asDouble()).isCloseTo(averaged(), within(1e-6));
         try (Stream<Path> files = Files.list(run)) {

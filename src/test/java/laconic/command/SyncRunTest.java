@@ -383,8 +383,10 @@ class SyncRunTest {
 
         assertThat(ran.code()).as(ran.out() + ran.err()).isEqualTo(code);
         assertThat(summary().get("outcome").asText()).isEqualTo(code == 0 ? "finished" : "failed");
-        // The last start writes the model.
-        assertThat(Files.readAllLines(directory.resolve("starts.txt"))).hasSize(code == 0 ? 2 : 5);
+        // A last start writes the model, unless an evaluation of that round has done so.
+        assertThat(Files.readAllLines(directory.resolve("starts.txt")).size())
+                .isBetween(code == 0 ? 1 : 4, code == 0 ? 2 : 5);
+        assertThat(run.resolve("model.safetensors")).isNotEmptyFile();
     }
 
     @Test

@@ -161,6 +161,10 @@ public final class Hub {
 
     /** Makes {@link #continues} end the run, after a last evaluation if a node can compute it. */
     public void end(Cause by, String why) {
+        if (endReason == null && by.isByLeaving()) {
+            fetched =
+                    -1; // Workers leave in an open round, and a method such as EF21 moves its model when a round opens.
+        }
         cause = by;
         endReason = why;
     }

@@ -260,7 +260,9 @@ public final class ModelProcess implements AutoCloseable {
             return session;
         }
         isRestarted = true;
-        published.onRestart();
+        if (!errors.hasExitedEarly()) {
+            published.onRestart();
+        }
         ChannelSession again = ChannelSession.open(source, setup, timeout, requests, false);
         if (threads > 0) {
             again.limitThreads(threads);
