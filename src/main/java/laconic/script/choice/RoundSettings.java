@@ -28,6 +28,11 @@ public interface RoundSettings {
         return 1;
     }
 
+    /** Whether a round's uplink may leave before the last round's answer has been merged. The loop then reports one round ahead. */
+    default boolean overlaps(long round) {
+        return false;
+    }
+
     Compressor compressor(long round);
 
     /** The highest rank of the part that precedes an uplink's signs; 0 for no such part. */
