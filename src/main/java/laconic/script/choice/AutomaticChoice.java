@@ -13,8 +13,9 @@ import laconic.compress.Identity;
  * @param steps the fewest local steps in a round. A loop takes more while its answer is late
  * @param fragments the rounds of a turn
  * @param bits for each entry of a fragment; {@link #DENSE} for no compression
+ * @param overlaps as {@link RoundSettings#overlaps}
  */
-public record AutomaticChoice(int steps, int fragments, int bits) {
+public record AutomaticChoice(int steps, int fragments, int bits, boolean overlaps) {
 
     public static final int DENSE = Float.SIZE;
 
@@ -31,6 +32,11 @@ public record AutomaticChoice(int steps, int fragments, int bits) {
     private static final int LARGE_ENTRIES = 40_000_000;
 
     private static final double LARGE_GAIN = 1.3;
+
+    /** With one round in flight. */
+    public AutomaticChoice(int steps, int fragments, int bits) {
+        this(steps, fragments, bits, false);
+    }
 
     /** The choice with the smallest messages, for slices of this length. */
     static AutomaticChoice smallest(int steps, int sliceLength) {
@@ -54,6 +60,16 @@ public record AutomaticChoice(int steps, int fragments, int bits) {
                 .orElse(signs);
     }
 
+    /** The best choice with two rounds in flight if it has less lateness than this one; else this one. */
+    AutomaticChoice orOverlapping(RoundCosts costs, int sliceLength) {
+        int most = smallest(1, sliceLength).fragments;
+        return IntStream.iterate(2, count -> count <= most, count -> count + 1 + count / 32)
+                .mapToObj(count -> new AutomaticChoice(costs.stepsForPause(count), count, 1, true))
+                .filter(each -> each.lateness(costs) < lateness(costs))
+                .min(Comparator.comparingDouble(each -> each.lateness(costs)))
+                .orElse(this);
+    }
+
     /** The bits of a round's message for each parameter of the model. */
     public double load() {
         return (bits == DENSE ? bits : bits * BlockSigns.OVERHEAD) / fragments;
@@ -61,12 +77,14 @@ public record AutomaticChoice(int steps, int fragments, int bits) {
 
     /** The steps that an update waits, weighted by their harm. With few bits, part of an update waits for later turns. */
     double lateness(RoundCosts costs) {
-        return costs.expectedSteps(steps, load()) / steps * lateness();
+        return (overlaps ? costs.overlappedSteps(steps, load()) : costs.expectedSteps(steps, load()))
+                / steps
+                * lateness();
     }
 
     /** The same if no answer is late. */
     double lateness() {
-        return steps * (fragments * (1 + 0.5 / (bits * bits)) + DELAY_WEIGHT);
+        return steps * (fragments * (1 + 0.5 / (bits * bits)) + DELAY_WEIGHT * (overlaps ? 2 : 1));
     }
 
     /** The steps of a turn if no answer is late. */
@@ -125,6 +143,7 @@ public record AutomaticChoice(int steps, int fragments, int bits) {
     public String toString() {
         return (fragments == 1 ? "the whole model" : "1/" + fragments + " of the model") + " after every "
                 + (steps == 1 ? "step" : steps + " steps") + ", "
-                + (bits == DENSE ? "without compression" : bits == 1 ? "as signs" : "with " + bits + " bits an entry");
+                + (bits == DENSE ? "without compression" : bits == 1 ? "as signs" : "with " + bits + " bits an entry")
+                + (overlaps ? ", two rounds at a time" : "");
     }
 }

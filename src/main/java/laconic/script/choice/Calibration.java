@@ -88,7 +88,11 @@ public final class Calibration {
         told.rounds.forEach(own::add);
         if (chooser == null || worker == 0 && chooser.isOpening()) { // The first machine knows all links first.
             chooser = choosesCompression()
-                    ? new Chooser(sliceLength, bitsPerLoad() / told.links.slowest(), told.links.roundTrip())
+                    ? new Chooser(
+                            sliceLength,
+                            bitsPerLoad() / told.links.slowest(),
+                            told.links.roundTrip(),
+                            rule instanceof ServerRule)
                     : new StepSearch();
         }
         if (chooser.isOpening() && !told.result.isEmpty()) {

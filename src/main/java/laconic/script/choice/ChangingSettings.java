@@ -20,8 +20,10 @@ public record ChangingSettings(long seed, int steps) implements RoundSettings {
         while (since > 0 && draw(since, 0, ROUNDS) > 0) {
             since--;
         }
-        return new AutomaticChoice(
-                steps, FRAGMENTS[draw(since, 1, FRAGMENTS.length)], BITS[draw(since, 2, BITS.length)]);
+        int fragments = FRAGMENTS[draw(since, 1, FRAGMENTS.length)];
+        // The draws of the negative rounds are free.
+        boolean overlaps = fragments > 1 && draw(-1 - since, 0, 2) == 0;
+        return new AutomaticChoice(steps, fragments, BITS[draw(since, 2, BITS.length)], overlaps);
     }
 
     private int draw(long round, int index, int bound) {
@@ -36,6 +38,11 @@ public record ChangingSettings(long seed, int steps) implements RoundSettings {
     @Override
     public int fragments(long round) {
         return at(round).fragments();
+    }
+
+    @Override
+    public boolean overlaps(long round) {
+        return at(round).overlaps();
     }
 
     @Override

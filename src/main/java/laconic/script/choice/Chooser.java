@@ -79,6 +79,7 @@ final class Chooser implements Search {
     private final int sliceLength;
     private final double transferPerLoad;
     private final double roundTrip;
+    private final boolean mayOverlap;
     private Phase phase = Phase.SMALLEST;
     private Measurement smallest;
     /** The last measurement of larger messages; null for none. */
@@ -103,7 +104,8 @@ final class Chooser implements Search {
      * @param transferPerLoad the seconds on the slowest link, there and back, for each unit of load; NaN if unknown
      * @param roundTrip in seconds; infinite if unknown
      */
-    Chooser(int sliceLength, double transferPerLoad, double roundTrip) {
+    Chooser(int sliceLength, double transferPerLoad, double roundTrip, boolean mayOverlap) {
+        this.mayOverlap = mayOverlap;
         this.roundTrip = roundTrip;
         this.sliceLength = sliceLength;
         this.transferPerLoad = transferPerLoad;
@@ -173,7 +175,9 @@ final class Chooser implements Search {
         Measurement found = best == null || now.meeting() ? now : best;
         boolean isFutile = chosen != null && found.choice().equals(chosen.choice());
         patience = chosen == null ? 1 : Math.min(2 * patience, isFutile ? PATIENCE_MAX : persistent);
-        chosen = found;
+        chosen = mayOverlap && !now.meeting()
+                ? found.withChoice(found.choice().orOverlapping(costs(found), sliceLength))
+                : found;
         doubts = false;
         changes = 0;
         return chosen.choice();
@@ -234,7 +238,7 @@ final class Chooser implements Search {
      * new memory, and code that is not compiled yet.
      */
     private AutomaticChoice watch(Measurement now) {
-        if (now.meeting() || Double.isNaN(now.step())) {
+        if (now.meeting() || Double.isNaN(now.step()) || now.choice().overlaps()) {
             return now.choice();
         }
         step = now.step();

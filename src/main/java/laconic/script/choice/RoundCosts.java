@@ -56,8 +56,21 @@ public record RoundCosts(
     /** The steps of a round with signs that a quick exchange lasts, or more if the loop would else pause too much. */
     int fewestSteps(int fragments) {
         double quick = (1 - SPREAD) * stepsOfExchange(BlockSigns.OVERHEAD / fragments);
-        double steps = Math.max(quick, (pause + pausePerModel / fragments) / PAUSE_SHARE / step);
+        return Math.max(whole(quick), stepsForPause(fragments));
+    }
+
+    /** The fewest steps of a round in which the loop does not pause too much. */
+    int stepsForPause(int fragments) {
+        return whole((pause + pausePerModel / fragments) / PAUSE_SHARE / step);
+    }
+
+    private static int whole(double steps) {
         return (int) Math.min(STEPS_MAX, Math.max(1, Math.ceil(steps - 1e-9)));
+    }
+
+    /** The mean steps of a round with two rounds in flight. The link is busy all the time, or an exchange takes two rounds. */
+    double overlappedSteps(int planned, double load) {
+        return Math.max(planned, Math.max(exchangePerLoad * load / step, expectedSteps(1, load) / 2));
     }
 
     private double stepsOfExchange(double load) {

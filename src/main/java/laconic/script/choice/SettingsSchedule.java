@@ -76,6 +76,11 @@ public final class SettingsSchedule implements RoundSettings {
     }
 
     @Override
+    public boolean overlaps(long round) {
+        return at(round).overlaps();
+    }
+
+    @Override
     public Compressor compressor(long round) {
         return at(round).compressor();
     }
