@@ -88,7 +88,6 @@ public final class JoinLog {
         appender.setTriggeringPolicy(size);
         Stream.of(encoder, names, size, appender).forEach(each -> each.start());
         root.addAppender(appender);
-        root.getLoggerContext().getLogger("laconic.choice").setLevel(Level.DEBUG); // The file lists each trial.
         root.getLoggerContext().getLogger("laconic.links").setLevel(Level.DEBUG);
     }
 }

@@ -1,6 +1,6 @@
 package laconic.script.choice;
 
-import java.util.Comparator;
+import java.util.List;
 import java.util.Locale;
 import java.util.stream.IntStream;
 import laconic.compress.BlockSigns;
@@ -20,7 +20,7 @@ public record AutomaticChoice(int steps, int fragments, int bits, boolean overla
     public static final int DENSE = Float.SIZE;
 
     /** More bits than signs gain little, so their exchange may take only this share of a round. */
-    static final double SHARE_WITH_MORE_BITS = 0.4;
+    private static final double SHARE_WITH_MORE_BITS = 0.4;
 
     /** A step spent waiting for the answer harms training this many times as much as a step spent waiting to be sent. */
     private static final double DELAY_WEIGHT = 3;
@@ -45,29 +45,48 @@ public record AutomaticChoice(int steps, int fragments, int bits, boolean overla
 
     /** The best choice with a {@link #load} of at most {@code loadMax}, for slices of this length. More bits never lengthen the turn. */
     public static AutomaticChoice of(RoundCosts costs, int sliceLength, double loadMax) {
-        int most = smallest(1, sliceLength).fragments;
-        int fewest = (int) Math.min(most, Math.max(1, Math.ceil(BlockSigns.OVERHEAD / loadMax - 1e-9)));
-        AutomaticChoice signs = IntStream.iterate(fewest, count -> count <= most, count -> count + 1 + count / 32)
-                .mapToObj(fragments -> new AutomaticChoice(costs.fewestSteps(fragments), fragments, 1))
-                .min(Comparator.comparingDouble(each -> each.lateness(costs)
-                        * (each.steps > 1 && sliceLength / each.fragments > LARGE_ENTRIES ? LARGE_GAIN : 1)))
-                .orElseThrow();
+        AutomaticChoice signs = withSigns(costs, sliceLength, loadMax);
         return IntStream.of(DENSE, 4, 2)
                 .mapToObj(bits -> new AutomaticChoice(signs.steps, signs.fragments, bits))
-                .filter(each -> each.load() <= loadMax
-                        && costs.exchange(each.load()) <= SHARE_WITH_MORE_BITS * signs.steps * costs.step())
+                .filter(each -> each.load() <= loadMax && each.bitsLoad(costs) <= 1)
                 .findFirst()
                 .orElse(signs);
     }
 
-    /** The best choice with two rounds in flight if it has less lateness than this one; else this one. */
-    AutomaticChoice orOverlapping(RoundCosts costs, int sliceLength) {
+    private static AutomaticChoice withSigns(RoundCosts costs, int sliceLength, double loadMax) {
         int most = smallest(1, sliceLength).fragments;
-        return IntStream.iterate(2, count -> count <= most, count -> count + 1 + count / 32)
-                .mapToObj(count -> new AutomaticChoice(costs.stepsForPause(count), count, 1, true))
-                .filter(each -> each.lateness(costs) < lateness(costs))
-                .min(Comparator.comparingDouble(each -> each.lateness(costs)))
-                .orElse(this);
+        int fewest = (int) Math.min(most, Math.max(1, Math.ceil(BlockSigns.OVERHEAD / loadMax - 1e-9)));
+        AutomaticChoice best = costs.planned(new AutomaticChoice(1, fewest, 1));
+        double least = Double.POSITIVE_INFINITY;
+        // A turn has at least a step for each fragment, so more fragments than the least lateness cannot be better.
+        for (int fragments = fewest; fragments <= Math.min(most, least); fragments += 1 + fragments / 32) {
+            for (boolean overlaps : fragments > 1 && costs.parts() > 0 ? List.of(false, true) : List.of(false)) {
+                AutomaticChoice each = costs.planned(new AutomaticChoice(1, fragments, 1, overlaps));
+                double lateness = each.lateness(costs) * (each.isLarge(costs, sliceLength) ? LARGE_GAIN : 1);
+                if (lateness < least && (!overlaps || costs.isPaced(each))) {
+                    best = each;
+                    least = lateness;
+                }
+            }
+        }
+        return best;
+    }
+
+    private boolean isLarge(RoundCosts costs, int sliceLength) {
+        return sliceLength / fragments > LARGE_ENTRIES && costs.expectedSteps(this) >= 2 * costs.leastSteps(1);
+    }
+
+    AutomaticChoice withSteps(int count) {
+        return new AutomaticChoice(count, fragments, bits, overlaps);
+    }
+
+    AutomaticChoice withoutOverlap() {
+        return new AutomaticChoice(steps, fragments, bits);
+    }
+
+    /** The exchange as a multiple of what it may take with more bits than signs; 0 with signs. */
+    double bitsLoad(RoundCosts costs) {
+        return bits == 1 ? 0 : costs.exchange(load()) / (SHARE_WITH_MORE_BITS * steps * costs.step());
     }
 
     /** The bits of a round's message for each parameter of the model. */
@@ -77,19 +96,7 @@ public record AutomaticChoice(int steps, int fragments, int bits, boolean overla
 
     /** The steps that an update waits, weighted by their harm. With few bits, part of an update waits for later turns. */
     double lateness(RoundCosts costs) {
-        return (overlaps ? costs.overlappedSteps(steps, load()) : costs.expectedSteps(steps, load()))
-                / steps
-                * lateness();
-    }
-
-    /** The same if no answer is late. */
-    double lateness() {
-        return steps * (fragments * (1 + 0.5 / (bits * bits)) + DELAY_WEIGHT * (overlaps ? 2 : 1));
-    }
-
-    /** The steps of a turn if no answer is late. */
-    double turn() {
-        return (double) steps * fragments;
+        return costs.expectedSteps(this) * (fragments * (1 + 0.5 / (bits * bits)) + DELAY_WEIGHT * (overlaps ? 2 : 1));
     }
 
     Compressor compressor() {

@@ -33,30 +33,39 @@ public final class Calibration {
     /** New settings begin this many rounds after the newest round, so that all workers learn of them in time. */
     private static final int NOTICE_ROUNDS = 2;
 
-    /** The time between two measurements once the run has chosen. */
-    private static final long WATCH_NANOS = 3_000_000_000L;
+    /** The least time between two measurements once the run has chosen. */
+    private static final long WATCH_NANOS = 1_000_000_000L;
 
     private final RoundRule rule;
     private final int rank;
-    /** The bits of an uplink's factors for each entry. */
-    private final double factorBits;
-
+    private final CostEstimate.Traffic traffic;
     private final SliceLayout slices;
-    private final int sliceLength;
     private final Map<Integer, RecentTimes> recent = new TreeMap<>();
-    private Search chooser;
+    private final Search chooser;
     private Decision decision;
     private ChosenRound chosenRound;
+    /** The first round that a measurement may include: since then the settings have been the same, and the workers have not met. */
+    private long steadyFrom;
+    /** The first round that no measurement has included. */
     private long measuredFrom;
+
     private long measuredNanos;
 
     /** @param process a number that no other hub of this run has */
     public Calibration(RoundRule rule, SliceLayout slices, int dimension, UplinkFactors factors, long process) {
         rank = factors.rank();
-        factorBits = factors.assumedBitsPerEntry();
         this.rule = rule;
         this.slices = slices;
-        sliceLength = slices.widest(dimension);
+        int sliceLength = slices.widest(dimension);
+        // An only host's answers have their own direction, and its last part's answer follows all uplinks. Several hosts send both.
+        double uplinks = sliceLength * (1 + factors.assumedBitsPerEntry());
+        traffic = new CostEstimate.Traffic(
+                uplinks + sliceLength / (hasOneHost() ? (double) slices.parts() : 1),
+                uplinks + (hasOneHost() ? 0 : sliceLength),
+                rule instanceof ServerRule ? slices.parts() : 0);
+        chooser = choosesCompression()
+                ? new Chooser(sliceLength, new CostEstimate(sliceLength, traffic))
+                : new StepSearch();
         AutomaticChoice first = choosesCompression() ? AutomaticChoice.smallest(1, sliceLength) : StepSearch.FIRST;
         decision = new Decision(process, 0, 0, first, List.of());
     }
@@ -71,8 +80,8 @@ public final class Calibration {
         return decision.count == 0 ? null : decision;
     }
 
-    private double bitsPerLoad() {
-        return sliceLength * (1 + factorBits + 1.0 / slices.parts());
+    private boolean hasOneHost() {
+        return !(rule instanceof GossipRule) && slices.count() == slices.parts();
     }
 
     /** The newest one, once. Null in gossip, and if all rounds since the last call were of a search or a meeting. */
@@ -86,15 +95,7 @@ public final class Calibration {
     public RunEvent onTimings(int worker, Timings told, boolean ownPace, long nanos) {
         RecentTimes own = recent.computeIfAbsent(worker, absent -> new RecentTimes());
         told.rounds.forEach(own::add);
-        if (chooser == null || worker == 0 && chooser.isOpening()) { // The first machine knows all links first.
-            chooser = choosesCompression()
-                    ? new Chooser(
-                            sliceLength,
-                            bitsPerLoad() / told.links.slowest(),
-                            told.links.roundTrip(),
-                            rule instanceof ServerRule)
-                    : new StepSearch();
-        }
+        chooser.onLinks(told.links);
         if (chooser.isOpening() && !told.result.isEmpty()) {
             decide(told.newestRound + 1, chooser.resume(told.result));
         } else if (decision.count == 0 && (told.rounds.get(0).round() == 0 || own.count() > 1)) {
@@ -114,8 +115,8 @@ public final class Calibration {
                 || chooser.hasChosen() && nanos - measuredNanos < WATCH_NANOS) {
             return null;
         }
+        measure(end, told.newestRound, ownPace, (nanos - measuredNanos) / 1e9);
         measuredNanos = nanos;
-        measure(end, told.newestRound, ownPace);
         Measurement news = chooser.takeNews();
         return news == null
                 ? null
@@ -124,22 +125,29 @@ public final class Calibration {
                         news.choice().keys(rule, rank));
     }
 
-    private void measure(long end, long newestRound, boolean ownPace) {
-        int onlyHost = !(rule instanceof GossipRule) && slices.count() == slices.parts()
-                ? slices.hosts().get(0)
-                : -1;
-        Measurement measured = RecentTimes.combine(
-                decision.choice, recent, Math.max(measuredFrom, end - RecentTimes.ROUNDS), end, onlyHost, ownPace);
+    private void measure(long end, long newestRound, boolean ownPace, double seconds) {
+        int onlyHost = hasOneHost() ? slices.hosts().get(0) : -1;
+        AutomaticChoice present = decision.choice;
+        long from = Math.max(steadyFrom, end - RecentTimes.ROUNDS);
+        Measurement measured = RecentTimes.combine(present, recent, from, end, onlyHost, ownPace);
         boolean isTypical = chooser.hasChosen() && !measured.meeting() && !Double.isNaN(measured.exchangeShare());
         if (isTypical && rule instanceof ServerRule) {
-            chosenRound = new ChosenRound(measured, bitsPerLoad() * decision.choice.load(), onlyHost);
+            double bitsPerLoad = present.overlaps() ? traffic.oneWay() : traffic.inSeries();
+            chosenRound = new ChosenRound(measured, bitsPerLoad * present.load(), onlyHost);
         }
-        AutomaticChoice next = Double.isNaN(measured.exchange()) ? decision.choice : chooser.next(measured);
-        decide(next.equals(decision.choice) ? end : newestRound + (chooser.hasLongSteps() ? 1 : NOTICE_ROUNDS), next);
+        AutomaticChoice next = Double.isNaN(measured.exchange()) ? present : chooser.next(measured, seconds);
+        if (next.equals(present)) {
+            decide(end, next);
+            steadyFrom = measured.meeting() ? end : from;
+        } else {
+            decide(newestRound + (chooser.hasLongSteps() ? 1 : NOTICE_ROUNDS), next);
+        }
     }
 
     private void decide(long from, AutomaticChoice choice) {
+        // The first of the overlapping rounds fills the pipeline, and so has another period.
+        measuredFrom = choice.overlaps() && !choice.equals(decision.choice) ? from + 1 : from;
+        steadyFrom = measuredFrom;
         decision = new Decision(decision.hub, decision.count + 1, from, choice, chooser.result());
-        measuredFrom = from;
     }
 }

@@ -1,274 +1,222 @@
 package laconic.script.choice;
 
 import java.util.List;
+import laconic.node.event.MeasuredLinks;
 
 /**
- * The {@link Search} of the automatic settings: it chooses the steps, the fragments and the bits.
+ * The {@link Search} of the automatic settings. After each measurement it computes the best choice from its {@link CostEstimate}.
  *
- * <p>A search starts with the smallest messages, which show the fixed costs. Each further trial has larger messages, but only as large as
- * the last measurement shows to be safe. If the links' rates are known, the first trial is already sized for them. The search ends when
- * the costs suggest nothing better than its best trial. If even the quickest exchanges then get slower for good, or the steps shorter, a
- * new search begins.
- *
- * <p>A meeting of the workers, as in {@code run.average()}, takes a whole turn, and the turn restarts when the fragments change. So no
- * search begins during a meeting, and an open search continues only to leave the small messages behind.
+ * <p>A change of the fragments begins the turn anew. So the run changes only when the present choice has cost as much as a change would: a
+ * large gain is taken at once, and a small one only if it lasts.
  */
 final class Chooser implements Search {
 
-    /** The longest that a trial exchange can take, even if the last one was all transfer time. Long steps allow more. */
+    /** The longest that the exchange of larger messages can take, even if the last one was all transfer time. Long steps allow more. */
     private static final double TRIAL_SECONDS = 1;
 
-    /** With long steps, the share of a step that a trial exchange can take. */
+    /** With long steps, the share of a step that such an exchange can take. */
     private static final double TRIAL_SHARE = 0.8;
 
-    /** Messages may grow by this factor even if an exchange is already that long, as with long steps. */
+    /** Messages may grow by this factor even if an exchange is already that long. */
     private static final double GROWTH_MIN = 2;
 
-    /** The same beyond a link's measured rate. That rate is too low if other links have taken more than their share of a common line. */
-    private static final double GROWTH_BEYOND_LINK = 4;
+    /** A lateness within this factor of the best one is as good. */
+    private static final double AS_GOOD = 1.05;
 
-    /** The assumed seconds for which the processors work on one entry of an exchange, until a trial has measured that. */
-    private static final double ASSUMED_ENTRY = 30e-9;
+    /** A choice may exceed the limits of the pause and of more bits by this factor. */
+    private static final double TOLERANCE = 1.2;
 
-    /** The same for an exchange of empty messages. A run's first rounds take much longer, because their code is not compiled yet. */
-    private static final double ASSUMED_ROUND = 0.03;
+    /** Missing bits count as this share of more lateness at least, so that an idle link gets them. */
+    private static final double BITS_LOSS = 0.1;
 
-    private static final int TRIALS_MAX = 16;
+    /** A change costs as much as twice the lateness for this share of a turn, */
+    private static final double CHANGE_TURNS = 0.5;
 
-    /** A search ends after so many trials that were too large. On a lossy link it would else swing between small and large. */
-    private static final int RETREATS_MAX = 2;
+    /** and at least for so many rounds and seconds, */
+    private static final double CHANGE_ROUNDS = 3;
 
-    /** Another choice must lower the lateness by this factor to be worth a trial. */
-    private static final double BETTER = 1.05;
+    private static final double CHANGE_SECONDS = 2;
 
-    /** During a meeting a trial must shorten the turn by this factor. */
+    /** but at most for this share of the run so far, because the first steps matter most, and the first estimates are the worst. */
+    private static final double CHANGE_SHARE = 0.02;
+
+    /** Larger messages have failed if the run leaves them within so many measurements. Their promised gain is then doubted. */
+    private static final int FAILED_WITHIN = 8;
+
+    /** The run then returns to the choice before, if the best one's load differs from that by less than this factor. */
+    private static final double NEAR = 1.4;
+
+    private static final double DOUBT_MAX = 1;
+
+    /** With each measurement the doubt shrinks by this factor. */
+    private static final double DOUBT_FADING = 0.998;
+
+    /** After so many measurements the run has chosen, even if each one has changed the choice. */
+    private static final int MEASUREMENTS_MAX = 8;
+
+    /** During a meeting a change must divide the fragments by this factor. */
     private static final double FEWER_FRAGMENTS = 1.5;
 
-    /** The assumed seconds of a step, until a worker has taken one. */
-    private static final double ASSUMED_STEP = 1;
-
-    /** A choice is announced if its lateness differs by this factor. */
+    /** A choice is announced if its lateness differs by this factor from that of the last announced one. */
     private static final double UNLIKE = 1.15;
 
-    /** A measurement may exceed the planned shares of a round by this factor. */
-    private static final double TOLERANCE = 1.15;
+    /** It must also have been good for so many measurements in a row, unless it is the first. */
+    private static final int CALM = 5;
 
-    /** An exchange may take this many times its planned round. Later on, it may take this many times its share at the choice. */
-    private static final double SLOWER = 1.3;
-
-    /** A step has changed if it takes less than this share of its time at the choice. */
-    private static final double SHORTER = 0.7;
-
-    /** A change is for good after so many measurements in a row. Each new search doubles that, because losses look like changes. */
-    private static final int PERSISTENT = 3;
-
-    private static final int PERSISTENT_MAX = 12;
-
-    /**
-     * A better choice is tried after one measurement at first, because costs fall while a run warms up. Each search doubles that wait, up to
-     * the wait for a change. Searches that end where they began double it up to this number.
-     */
-    private static final int PATIENCE_MAX = 48;
-
-    private enum Phase {
-        SMALLEST,
-        TRYING,
-        CHOSEN
-    }
+    /** A change to larger messages at a measurement, with the {@link #loss} that it was to avoid. */
+    private record Growth(AutomaticChoice from, long measurement, double promise) {}
 
     private final int sliceLength;
-    private final double transferPerLoad;
-    private final double roundTrip;
-    private final boolean mayOverlap;
-    private Phase phase = Phase.SMALLEST;
-    private Measurement smallest;
-    /** The last measurement of larger messages; null for none. */
-    private Measurement larger;
-    /** The measurement of this search with the least lateness; null until one has fitted its round. */
-    private Measurement best;
-    /** The measurement that ended the last search. */
+    private final CostEstimate estimate;
+    private long measurements;
+    /** The seconds of this hub's measurements. */
+    private double age;
+    /** The share by which the present choice was worse than the best one, summed over its seconds. Good times reduce it. */
+    private double regret;
+    /** Larger messages must promise more than this {@link #loss}. A link that lets bursts pass makes them look better than they are. */
+    private double doubt;
+    /** Null unless the last change was one. */
+    private Growth growth;
+    /** The measurements in a row without regret. */
+    private int calm;
+    /** What the estimate expects of the last choice that a measurement has confirmed; null until the run has chosen. */
     private Measurement chosen;
 
     private AutomaticChoice announced;
-    private double step = Double.NaN;
-    private int trials;
-    private int retreats;
-    /** Whether a trial that seems too large is measured again. A checkpoint or the compiler may have delayed it. */
-    private boolean doubts;
+    private double announcedLateness;
+    private Measurement news;
 
-    private int changes;
-    private int persistent = PERSISTENT;
-    private int patience = PERSISTENT;
-
-    /**
-     * @param transferPerLoad the seconds on the slowest link, there and back, for each unit of load; NaN if unknown
-     * @param roundTrip in seconds; infinite if unknown
-     */
-    Chooser(int sliceLength, double transferPerLoad, double roundTrip, boolean mayOverlap) {
-        this.mayOverlap = mayOverlap;
-        this.roundTrip = roundTrip;
+    Chooser(int sliceLength, CostEstimate estimate) {
         this.sliceLength = sliceLength;
-        this.transferPerLoad = transferPerLoad;
+        this.estimate = estimate;
     }
 
     /** The messages then carry almost nothing of the model. */
     @Override
     public boolean isOpening() {
-        return smallest == null;
+        return measurements == 0;
     }
 
     @Override
     public boolean hasChosen() {
-        return phase == Phase.CHOSEN;
+        return chosen != null;
     }
 
-    /** A round lasts at least the slowest step. If that is long, so is each trial. */
+    /** A round lasts at least the slowest step. */
     @Override
     public boolean hasLongSteps() {
-        return TRIAL_SHARE * step > TRIAL_SECONDS;
+        return TRIAL_SHARE * estimate.step() > TRIAL_SECONDS;
     }
 
     @Override
+    public void onLinks(MeasuredLinks links) {
+        estimate.onLinks(links);
+    }
+
+    /** The estimate, as the measurements that it expects of the smallest messages and of the choice. */
+    @Override
     public List<Measurement> result() {
-        return hasChosen() ? List.of(smallest, chosen) : List.of();
+        return hasChosen() ? List.of(expected(AutomaticChoice.smallest(1, sliceLength)), chosen) : List.of();
+    }
+
+    private Measurement expected(AutomaticChoice choice) {
+        RoundCosts costs = estimate.costs();
+        double exchange = costs.exchange(choice.load());
+        double pause = costs.pause(choice.fragments());
+        return new Measurement(choice, costs.step(), costs.skew(), exchange, exchange, pause, costs.lag(), false);
     }
 
     @Override
     public AutomaticChoice resume(List<Measurement> result) {
-        phase = Phase.CHOSEN;
-        smallest = result.get(0);
-        chosen = result.get(1);
-        announced = chosen.choice();
-        return announced;
+        AutomaticChoice choice = result.getLast().choice();
+        result.forEach(each -> estimate.add(each.withChoice(each.choice().withoutOverlap())));
+        measurements = MEASUREMENTS_MAX;
+        age = Double.POSITIVE_INFINITY;
+        confirm(choice);
+        news = null;
+        return choice;
     }
 
     @Override
-    public AutomaticChoice next(Measurement measured) {
-        if (hasChosen()) {
-            return watch(measured);
-        }
-        step = Double.isNaN(measured.step()) ? step : measured.step();
-        Measurement now = measured.withStep(step);
-        if (phase == Phase.SMALLEST) {
-            phase = Phase.TRYING;
-            smallest = larger == null ? now.atMost(roundTrip + ASSUMED_ROUND) : now;
-            return larger != null ? proposal(larger) : Double.isNaN(transferPerLoad) ? proposal(now) : sizedForLink();
-        }
-        larger = now;
-        AutomaticChoice proposal = proposal(now);
-        if (now.meeting() && (Double.isNaN(step) || isWorthTrying(proposal, now))) {
-            return FEWER_FRAGMENTS * proposal.fragments() <= now.choice().fragments() ? proposal : now.choice();
-        }
-        best = fits(now) && (best == null || lateness(now) <= lateness(best)) ? now : best;
-        if (++trials < TRIALS_MAX && retreats < RETREATS_MAX && isWorthTrying(proposal, now)) {
-            boolean isRetreat = proposal.turn() > now.choice().turn();
-            doubts = isRetreat && !doubts && !hasLongSteps();
-            if (doubts) {
-                return now.choice();
-            }
-            if (best == null || best == now || proposal.lateness(costs(now)) < lateness(best)) {
-                retreats += isRetreat ? 1 : 0;
-                return proposal;
-            }
-        }
-        phase = Phase.CHOSEN;
-        Measurement found = best == null || now.meeting() ? now : best;
-        boolean isFutile = chosen != null && found.choice().equals(chosen.choice());
-        patience = chosen == null ? 1 : Math.min(2 * patience, isFutile ? PATIENCE_MAX : persistent);
-        chosen = mayOverlap && !now.meeting()
-                ? found.withChoice(found.choice().orOverlapping(costs(found), sliceLength))
-                : found;
-        doubts = false;
-        changes = 0;
-        return chosen.choice();
-    }
-
-    /** If the worker beside the server reports last, a short exchange hides the link's time. So the link's rate limits the growth, too. */
-    private AutomaticChoice proposal(Measurement last) {
-        double load = last.choice().load();
-        double safe = load * trialSeconds() / last.exchange();
-        double carried = last.choice().steps() * expectedStep() / transferPerLoad;
-        double allowed = Double.isNaN(carried) ? safe : Math.min(safe, Math.max(carried, GROWTH_BEYOND_LINK * load));
-        double loadMax = Math.max(GROWTH_MIN * load, allowed);
-        return AutomaticChoice.of(costs(last), sliceLength, loadMax);
-    }
-
-    private RoundCosts costs(Measurement last) {
-        return RoundCosts.through(smallest, last, expectedStep());
-    }
-
-    /** The factor by which a proposal would lower the lateness. */
-    private double gain(AutomaticChoice proposal, Measurement now) {
-        return lateness(now) / proposal.lateness(costs(now));
-    }
-
-    private double lateness(Measurement measured) {
-        return measured.choice().lateness(costs(measured));
-    }
-
-    private AutomaticChoice sizedForLink() {
-        double perLoad = transferPerLoad + sliceLength * ASSUMED_ENTRY;
-        RoundCosts costs =
-                new RoundCosts(expectedStep(), smallest.skew(), smallest.exchange(), perLoad, smallest.pause(), 0);
-        return AutomaticChoice.of(costs, sliceLength, trialSeconds() / perLoad);
-    }
-
-    private double trialSeconds() {
-        return hasLongSteps() ? TRIAL_SHARE * step : TRIAL_SECONDS;
-    }
-
-    private double expectedStep() {
-        return Double.isNaN(step) ? ASSUMED_STEP : step;
-    }
-
-    private boolean isWorthTrying(AutomaticChoice proposal, Measurement now) {
+    public AutomaticChoice next(Measurement now, double seconds) {
         AutomaticChoice present = now.choice();
-        return !proposal.equals(present)
-                && (!fits(now) || gain(proposal, now) > (proposal.bits() > present.bits() ? 1 : BETTER));
+        boolean meets = now.meeting() || Double.isNaN(now.step());
+        if (meets && (hasChosen() || present.overlaps())) {
+            return present;
+        }
+        age += isOpening() ? 0 : seconds;
+        measurements++;
+        estimate.add(now);
+        RoundCosts costs = estimate.costs();
+        AutomaticChoice best = AutomaticChoice.of(costs, sliceLength, loadMax(now));
+        if (meets) { // A meeting lasts a whole turn of the same fragments. So only the small messages are left behind.
+            return FEWER_FRAGMENTS * best.fragments() <= present.fragments() ? best.withoutOverlap() : present;
+        }
+        double loss = loss(present, best, costs);
+        boolean grows = best.load() > present.load();
+        doubt *= DOUBT_FADING;
+        regret = Math.max(0, regret + seconds * (loss - (grows ? doubt : 0)));
+        calm = regret > 0 ? 0 : Math.min(CALM, calm + 1);
+        if (best.equals(present) || regret <= costOfChange(best, costs)) {
+            confirm(present);
+            return present;
+        }
+        if (!grows && growth != null && measurements <= growth.measurement + FAILED_WITHIN) {
+            double ratio = best.load() / growth.from.load();
+            if (Math.max(ratio, 1 / ratio) < NEAR) {
+                doubt = Math.clamp(growth.promise, doubt, DOUBT_MAX);
+                best = growth.from;
+            }
+        }
+        growth = grows && hasChosen() ? new Growth(present, measurements, loss) : null;
+        regret = 0;
+        if (measurements >= MEASUREMENTS_MAX && !hasChosen()) {
+            confirm(best);
+        }
+        return best;
     }
 
-    private static boolean fits(Measurement now) {
-        return now.pauseShare() <= TOLERANCE * RoundCosts.PAUSE_SHARE
-                && now.exchangeShare()
-                        <= (now.choice().bits() == 1 ? SLOWER : TOLERANCE * AutomaticChoice.SHARE_WITH_MORE_BITS);
+    /** An estimate from small messages says little about large ones. */
+    private double loadMax(Measurement last) {
+        double seconds = Math.max(TRIAL_SECONDS, TRIAL_SHARE * estimate.costs().step());
+        double ofRounds = last.choice().load() * Math.max(GROWTH_MIN, seconds / last.exchange());
+        double ofLinks = seconds / estimate.assumedPerLoad();
+        return ofLinks > ofRounds ? ofLinks : ofRounds;
     }
 
-    /**
-     * If costs fall, the better choice is tried at once, without the smallest messages. They fall in most runs, because the first rounds use
-     * new memory, and code that is not compiled yet.
-     */
-    private AutomaticChoice watch(Measurement now) {
-        if (now.meeting() || Double.isNaN(now.step()) || now.choice().overlaps()) {
-            return now.choice();
+    /** The share by which the present choice is worse than it may be; negative if it is good. */
+    private static double loss(AutomaticChoice present, AutomaticChoice best, RoundCosts costs) {
+        double late = present.lateness(costs) / best.lateness(costs) - AS_GOOD;
+        double overLimits = Math.max(costs.pauseLoad(present), present.bitsLoad(costs)) - TOLERANCE;
+        double loss = Math.max(late, overLimits);
+        return best.bits() > present.bits() && best.load() > present.load() ? Math.max(loss, BITS_LOSS) : loss;
+    }
+
+    private double costOfChange(AutomaticChoice next, RoundCosts costs) {
+        double round = costs.expectedSteps(next) * costs.step();
+        double seconds = Math.max(CHANGE_SECONDS, round * Math.max(CHANGE_ROUNDS, CHANGE_TURNS * next.fragments()));
+        return Math.min(seconds, CHANGE_SHARE * age);
+    }
+
+    private void confirm(AutomaticChoice choice) {
+        chosen = expected(choice);
+        double lateness = choice.lateness(estimate.costs());
+        if (announced == null || calm == CALM && !announced.equals(choice) && isUnlike(choice, lateness)) {
+            announced = choice;
+            announcedLateness = lateness;
+            news = chosen;
         }
-        step = now.step();
-        AutomaticChoice proposal = proposal(now);
-        boolean changed = now.atMost(now.quickest()).exchangeShare() > Math.max(1, SLOWER * chosen.exchangeShare())
-                || now.step() < SHORTER * chosen.step() && now.pauseShare() > TOLERANCE * RoundCosts.PAUSE_SHARE;
-        changes = changed || gain(proposal, now) > BETTER ? changes + 1 : 0;
-        if (changes < (changed ? persistent : patience)) {
-            return now.choice();
-        }
-        phase = changed ? Phase.SMALLEST : Phase.TRYING;
-        larger = now;
-        best = changed || !fits(now) ? null : now;
-        trials = 0;
-        retreats = 0;
-        persistent = changed ? Math.min(2 * persistent, PERSISTENT_MAX) : persistent;
-        return changed ? AutomaticChoice.smallest(now.choice().steps(), sliceLength) : proposal;
+    }
+
+    private boolean isUnlike(AutomaticChoice choice, double lateness) {
+        return choice.bits() != announced.bits()
+                || Math.max(lateness, announcedLateness) > UNLIKE * Math.min(lateness, announcedLateness);
     }
 
     @Override
     public Measurement takeNews() {
-        if (!hasChosen() || announced != null && isAlike(announced, chosen.choice())) {
-            return null;
-        }
-        announced = chosen.choice();
-        return chosen;
-    }
-
-    private static boolean isAlike(AutomaticChoice one, AutomaticChoice other) {
-        return one.bits() == other.bits()
-                && Math.max(one.lateness(), other.lateness()) <= UNLIKE * Math.min(one.lateness(), other.lateness());
+        Measurement taken = news;
+        news = null;
+        return taken;
     }
 }

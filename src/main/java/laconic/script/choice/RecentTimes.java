@@ -19,6 +19,9 @@ final class RecentTimes {
     /** An exchange counts as at most this many times the only host's. A longer one has waited for that worker's steps. */
     private static final double HIDDEN_MAX = 3;
 
+    /** So many rounds with more steps than planned show the lag. Their requests have also waited for a step's end, so the short waits count. */
+    private static final int LATE_ROUNDS = 4;
+
     private static final int RETAINED = 8 * ROUNDS;
 
     private final TreeMap<Long, Times> rounds = new TreeMap<>();
@@ -29,7 +32,9 @@ final class RecentTimes {
             rounds.clear();
         }
         double pause = rounds.isEmpty() ? 0 : times.pause();
-        rounds.put(times.round(), new Times(times.round(), times.steps(), times.trained(), pause, times.exchange()));
+        rounds.put(
+                times.round(),
+                new Times(times.round(), times.steps(), times.trained(), pause, times.exchange(), times.period()));
         if (rounds.size() > RETAINED) {
             rounds.pollFirstEntry();
         }
@@ -44,21 +49,28 @@ final class RecentTimes {
         return rounds.lastKey() + 1;
     }
 
-    /** Takes medians over the rounds before {@code to}. {@code onlyHost} is the worker that serves the whole model; −1 for none. */
+    /** Takes typical values of the rounds before {@code to}. {@code onlyHost} is the worker that serves the whole model; −1 for none. */
     static Measurement combine(
             AutomaticChoice choice, Map<Integer, RecentTimes> all, long from, long to, int onlyHost, boolean ownPace) {
         List<List<Times>> workers = all.values().stream()
                 .map(own -> List.copyOf(own.rounds.subMap(from, to).values()))
                 .toList();
-        double[] exchanges = known(LongStream.range(from, to).mapToDouble(round -> exchange(all, round, onlyHost)));
-        double[] steps = medians(workers, times -> times.steps() == 0 ? Double.NaN : times.trained() / times.steps());
+        double[] exchanges = known(LongStream.range(from, to)
+                .mapToDouble(round -> choice.overlaps() ? period(all, round) : exchange(all, round, onlyHost)));
+        double[] steps = typical(workers, times -> times.steps() == 0 ? Double.NaN : times.trained() / times.steps());
+        double step = last(steps);
+        double[] lags = known(workers.stream()
+                .flatMap(List::stream)
+                .filter(times -> times.steps() > choice.steps())
+                .mapToDouble(times -> Math.max(0, times.period() - times.exchange() - times.pause()) / step));
         return new Measurement(
                 choice,
-                last(steps),
+                step,
                 ownPace && steps.length > 1 ? RoundCosts.SKEW_STEPS * steps[steps.length - 2] : 0,
-                median(Arrays.stream(exchanges)),
+                typical(Arrays.stream(exchanges)),
                 exchanges.length == 0 ? Double.NaN : exchanges[0],
-                last(medians(workers, Times::pause)),
+                last(typical(workers, Times::pause)),
+                lags.length < LATE_ROUNDS ? -1 : (int) lags[lags.length / 4],
                 workers.stream().allMatch(own -> own.isEmpty() || own.getLast().steps() == 0));
     }
 
@@ -78,19 +90,32 @@ final class RecentTimes {
         return ofHost < ofOthers ? Math.min((ofHost + ofOthers) / 2, HIDDEN_MAX * ofHost) : ofOthers;
     }
 
-    /** Each worker's median, ascending. */
-    private static double[] medians(List<List<Times>> workers, ToDoubleFunction<Times> of) {
-        return known(workers.stream().mapToDouble(own -> median(own.stream().mapToDouble(of))));
+    /** The mean over the workers that have taken steps. */
+    private static double period(Map<Integer, RecentTimes> all, long round) {
+        return all.values().stream()
+                .map(own -> own.rounds.get(round))
+                .filter(times -> times != null && times.steps() > 0)
+                .mapToDouble(Times::period)
+                .average()
+                .orElse(Double.NaN);
+    }
+
+    /** Each worker's typical value, ascending. */
+    private static double[] typical(List<List<Times>> workers, ToDoubleFunction<Times> of) {
+        return known(workers.stream().mapToDouble(own -> typical(own.stream().mapToDouble(of))));
     }
 
     private static double last(double[] values) {
         return values.length == 0 ? Double.NaN : values[values.length - 1];
     }
 
-    /** The median of the known values; the lower of two middle values. */
-    private static double median(DoubleStream values) {
+    /** The mean of the known values without their highest and lowest quarters; the lower of two values. So a stall does not count. */
+    private static double typical(DoubleStream values) {
         double[] known = known(values);
-        return known.length == 0 ? Double.NaN : known[(known.length - 1) / 2];
+        int dropped = (known.length + 1) / 4;
+        return Arrays.stream(known, dropped, known.length == 2 ? 1 : known.length - dropped)
+                .average()
+                .orElse(Double.NaN);
     }
 
     /** The values that are not NaN, ascending. */

@@ -1,19 +1,32 @@
 package laconic.script.choice;
 
-import laconic.compress.BlockSigns;
+import java.util.List;
 
 /**
  * A linear model of a round's times, in seconds, as functions of the size of its messages.
  *
  * @param step one step of the script
  * @param skew as {@link Measurement#skew}
+ * @param lag as {@link Measurement#lag}
+ * @param spread exchanges take up to this share more or less than usual
  * @param exchange an exchange of empty messages: latency, headers and Laconic's own work
  * @param exchangePerLoad the extra time of an exchange for each unit of {@link AutomaticChoice#load}
  * @param pause the loop's pause in a round with empty messages
  * @param pausePerModel the extra pause to copy and merge the whole model
+ * @param parts of a host's slice, each of which has one uplink in flight; 0 if rounds cannot overlap
+ * @param busyShare of {@code exchangePerLoad}, in which the bottleneck is busy: one direction of a link, or the processors
  */
 public record RoundCosts(
-        double step, double skew, double exchange, double exchangePerLoad, double pause, double pausePerModel) {
+        double step,
+        double skew,
+        int lag,
+        double spread,
+        double exchange,
+        double exchangePerLoad,
+        double pause,
+        double pausePerModel,
+        int parts,
+        double busyShare) {
 
     /** At their own pace the workers never wait to align their steps. The skew is then so many steps of the second slowest worker. */
     public static final double SKEW_STEPS = 0.5;
@@ -21,80 +34,113 @@ public record RoundCosts(
     /** The share of its training time that a loop may spend on copying and merging. */
     static final double PAUSE_SHARE = 0.1;
 
-    /** Exchanges take up to this share more or less than their median. */
-    private static final double SPREAD = 0.08;
+    /** The spread of a quiet link. */
+    static final double SPREAD_MIN = 0.08;
 
     /** An exchange may outlast its steps by this share, because a loop waits briefly. {@code wait_budget.py} allows more, as a reserve. */
     private static final double WAIT_SHARE = 0.04;
 
+    /** The steps for which a request waits until the loop reports. The mean is a half, but the long waits leave the link idle. */
+    private static final double REPORT_STEPS = 0.75;
+
+    /** Overlapping rounds are planned so that the exchange outlasts their steps by this factor. The link then never waits for the loop. */
+    private static final double PACE = 1.25;
+
     private static final int STEPS_MAX = 1_000_000;
 
-    /**
-     * Fits the model to two measurements. The first has the smaller messages. Delays by lost packets count as a fixed cost: smaller messages
-     * would not avoid them.
-     */
-    static RoundCosts through(Measurement small, Measurement large, double step) {
-        double perLoad = slope(
-                large.quickest() - small.quickest(),
-                large.choice().load() - small.choice().load());
-        double perModel = slope(
-                large.pause() - small.pause(),
-                1.0 / large.choice().fragments() - 1.0 / small.choice().fragments());
-        return new RoundCosts(
-                step,
-                large.skew(),
-                Math.max(0, large.exchange() - perLoad * large.choice().load()),
-                perLoad,
-                Math.max(0, large.pause() - perModel / large.choice().fragments()),
-                perModel);
+    /** Of a quiet link, with reports that leave at once, and one round in flight. */
+    public RoundCosts(
+            double step, double skew, double exchange, double exchangePerLoad, double pause, double pausePerModel) {
+        this(step, skew, 0, SPREAD_MIN, exchange, exchangePerLoad, pause, pausePerModel, 0, 1);
     }
 
     double exchange(double load) {
         return exchange + exchangePerLoad * load;
     }
 
-    /** The steps of a round with signs that a quick exchange lasts, or more if the loop would else pause too much. */
-    int fewestSteps(int fragments) {
-        double quick = (1 - SPREAD) * stepsOfExchange(BlockSigns.OVERHEAD / fragments);
-        return Math.max(whole(quick), stepsForPause(fragments));
+    double pause(int fragments) {
+        return pause + pausePerModel / fragments;
     }
 
-    /** The fewest steps of a round in which the loop does not pause too much. */
-    int stepsForPause(int fragments) {
-        return whole((pause + pausePerModel / fragments) / PAUSE_SHARE / step);
+    /** The choice with the steps that suit its messages: those of a quick exchange, or more if the loop would else pause too much. */
+    AutomaticChoice planned(AutomaticChoice messages) {
+        double needed = stepsForPause(messages);
+        if (!messages.overlaps()) {
+            return messages.withSteps(whole(Math.max(needed, (1 - spread) * stepsOfExchange(messages) + lag)));
+        }
+        double paced = pacedSteps(messages);
+        return messages.withSteps(whole(paced < needed ? needed : Math.floor(paced / PACE / PACE)));
     }
 
     private static int whole(double steps) {
         return (int) Math.min(STEPS_MAX, Math.max(1, Math.ceil(steps - 1e-9)));
     }
 
-    /** The mean steps of a round with two rounds in flight. The link is busy all the time, or an exchange takes two rounds. */
-    double overlappedSteps(int planned, double load) {
-        return Math.max(planned, Math.max(exchangePerLoad * load / step, expectedSteps(1, load) / 2));
+    private double stepsForPause(AutomaticChoice choice) {
+        return pause(choice.fragments()) / PAUSE_SHARE / step;
     }
 
-    private double stepsOfExchange(double load) {
-        return exchange(load) / step / (1 + WAIT_SHARE);
+    /** The loop's pause as a multiple of what it may be. */
+    double pauseLoad(AutomaticChoice choice) {
+        return stepsForPause(choice) / expectedSteps(choice);
+    }
+
+    /** Whether the loop would pause too much with somewhat larger messages. */
+    boolean isHeldByPause(AutomaticChoice choice) {
+        return PACE * PACE * pauseLoad(choice) > 1;
+    }
+
+    /** Whether overlapping rounds would keep the exchange busy, as far as the loop's pause allows. */
+    boolean isPaced(AutomaticChoice choice) {
+        return pacedSteps(choice) >= PACE * leastSteps(choice.steps()) || isHeldByPause(choice);
+    }
+
+    /** The steps of a round whose answer is early. */
+    int leastSteps(int planned) {
+        return Math.max(planned, 1 + lag);
     }
 
     /** The mean steps of a round, which goes on until the step in which its answer arrives has ended. */
-    double expectedSteps(int planned, double load) {
-        double from = (1 - SPREAD) * stepsOfExchange(load);
-        double to = (1 + SPREAD) * stepsOfExchange(load) + skew / step;
-        if (to <= planned) {
-            return planned;
+    double expectedSteps(AutomaticChoice choice) {
+        int least = leastSteps(choice.steps());
+        if (choice.overlaps()) {
+            return Math.max(least, pacedSteps(choice));
         }
-        double late = Math.max(from, planned);
-        return (planned * (late - from) + integralOfCeiling(to) - integralOfCeiling(late)) / (to - from);
+        double from = (1 - spread) * stepsOfExchange(choice) + lag;
+        double to = (1 + spread) * stepsOfExchange(choice) + lag + skew / step;
+        if (to <= least) {
+            return least;
+        }
+        double late = Math.max(from, least);
+        return (least * (late - from) + integralOfCeiling(to) - integralOfCeiling(late)) / (to - from);
+    }
+
+    private double stepsOfExchange(AutomaticChoice choice) {
+        return exchange(choice.load()) / step / (1 + WAIT_SHARE);
+    }
+
+    /** The steps in the shortest period of overlapping rounds. */
+    private double pacedSteps(AutomaticChoice choice) {
+        return (period(choice).seconds(exchange, exchangePerLoad) - pause(choice.fragments())) / step;
+    }
+
+    /**
+     * Such a period lasts at least the bottleneck's time, and one part's way there and back. Two periods last at least the way from a request
+     * to its report's answer.
+     */
+    Timing period(AutomaticChoice choice) {
+        double untilReport = (REPORT_STEPS + lag) * step + pause(choice.fragments());
+        return new Timing(
+                choice.load(),
+                List.of(
+                        new Timing.Path(0, 0, busyShare),
+                        new Timing.Path(0, 1, 2.0 / (parts + 1)),
+                        new Timing.Path(untilReport / 2, 0.5, 0.5)));
     }
 
     /** The integral of ⌈t⌉ from 0 to x. */
     private static double integralOfCeiling(double x) {
         double whole = Math.floor(x);
         return (whole + 1) * (x - whole / 2);
-    }
-
-    private static double slope(double rise, double run) {
-        return rise > 0 && run > 0 ? rise / run : 0;
     }
 }

@@ -16,8 +16,15 @@ public interface RoundSettings {
      * @param trained the time of all the round's steps
      * @param pause the time for which the loop stopped to copy and merge
      * @param exchange from the loop's report until the next model arrived
+     * @param period from the round's request until the next model arrived
      */
-    record Times(long round, int steps, double trained, double pause, double exchange) {}
+    record Times(long round, int steps, double trained, double pause, double exchange, double period) {
+
+        /** Of a round that ends with its steps, or with its exchange if that takes longer. */
+        public Times(long round, int steps, double trained, double pause, double exchange) {
+            this(round, steps, trained, pause, exchange, Math.max(exchange, trained + pause));
+        }
+    }
 
     int steps(long round);
 

@@ -56,7 +56,7 @@ final class StepSearch implements Search {
     }
 
     @Override
-    public AutomaticChoice next(Measurement now) {
+    public AutomaticChoice next(Measurement now, double sinceLast) {
         if (now.meeting() || Double.isNaN(now.step())) {
             return now.choice();
         }

@@ -65,8 +65,8 @@ final class RoundTimes {
                 new TimeSpent(1, trained, waited, exchange, PublishedState.figures(line, false)), TimeSpent::plus);
         if (machine.automatic() instanceof SettingsSchedule schedule) {
             double copied = line.get("copied").doubleValue();
-            RoundSettings.Times times =
-                    new RoundSettings.Times(round, line.get("steps").intValue(), trained, copied, exchange);
+            RoundSettings.Times times = new RoundSettings.Times(
+                    round, line.get("steps").intValue(), trained, copied, exchange, roundNanos() / 1e9);
             Optional.ofNullable(schedule.onRound(worker, times)).ifPresent(published.notices::add);
         }
     }

@@ -21,6 +21,12 @@ class CalibrationTest {
 
     private final TwoMachines run = new TwoMachines();
 
+    /** The share of the next ten seconds in which the link carries the model. */
+    private double linkShareAfter(double seconds) {
+        run.train(seconds);
+        return run.measure(10).linkShare();
+    }
+
     @ParameterizedTest
     @CsvSource({"2e6", "20e6", "100e6", "200e6"})
     void fillsTheLinkWithShortRoundsAndSmallTrials(double link) {
@@ -28,7 +34,7 @@ class CalibrationTest {
 
         AutomaticChoice choice = run.train(60);
 
-        assertThat(run.linkShare(choice)).isBetween(0.5, 1.0);
+        assertThat(linkShareAfter(0)).isBetween(0.5, 1.0);
         assertThat(choice.steps()).isLessThanOrEqualTo(link < 10e6 ? 5 : 3);
         assertThat(run.longestExchange).isLessThanOrEqualTo(1);
         assertThat(run.announced)
@@ -71,7 +77,7 @@ class CalibrationTest {
 
     /** As when TCP has lost its estimate of the rate, just while the run tries shorter rounds. */
     @Test
-    void aTrialDuringADisturbanceReturnsToTheChoiceBefore() {
+    void aDisturbanceJustAfterAChangeDoesNotMislead() {
         run.latency = 0.15;
         AutomaticChoice before = run.train(60);
         run.latency = 0.02;
@@ -79,8 +85,10 @@ class CalibrationTest {
             assertThat(run.seconds).isLessThan(120);
         }
         run.rate /= 3;
+        run.train(12);
+        run.rate *= 3;
 
-        assertThat(run.train(12)).isEqualTo(before);
+        assertThat(linkShareAfter(12)).isBetween(0.7, 1.0);
     }
 
     /** A token bucket lets small messages pass faster than the link's rate, so larger ones always look promising. */
@@ -105,7 +113,7 @@ class CalibrationTest {
 
         for (double link : new double[] {10e6, 100e6}) {
             run.rate = link;
-            assertThat(run.linkShare(run.train(60))).isBetween(0.5, 1.0);
+            assertThat(linkShareAfter(60)).isBetween(0.5, 1.0);
         }
 
         assertThat(run.announced).hasSize(3);
@@ -125,7 +133,7 @@ class CalibrationTest {
         AutomaticChoice before = run.train(60);
         run.pausePerModel = 0.05;
 
-        assertThat(before.steps() * before.fragments()).isGreaterThan(20);
+        assertThat(before.steps() * before.fragments()).isGreaterThanOrEqualTo(20);
         AutomaticChoice after = run.train(60);
         assertThat(after.steps() * after.fragments()).isLessThanOrEqualTo(10);
     }
@@ -186,8 +194,8 @@ class CalibrationTest {
     @Test
     void aFirstMachineThatReturnsDuringAMeetingLeavesTheSmallestMessages() {
         run.train(60);
-        run.machines.set(0, TwoMachines.machine());
-        run.hub = TwoMachines.hub(1);
+        run.machines.set(0, run.machine());
+        run.hub = run.hub(1);
 
         assertThat(run.roundsOfMeeting()).isLessThanOrEqualTo(30);
     }
@@ -199,15 +207,15 @@ class CalibrationTest {
         run.lost.set(0);
         assertThat(run.train(60)).as("without worker 0").isEqualTo(before);
         run.lost.clear();
-        run.machines.set(0, TwoMachines.machine());
-        run.hub = TwoMachines.hub(1);
+        run.machines.set(0, run.machine());
+        run.hub = run.hub(1);
 
         assertThat(run.train(60)).isEqualTo(before);
         assertThat(run.at(0)).isEqualTo(before);
         assertThat(run.smallestRounds).isZero();
         assertThat(run.announced).hasSize(1);
         run.rate /= 10;
-        assertThat(run.linkShare(run.train(60))).isBetween(0.5, 1.0);
+        assertThat(linkShareAfter(60)).isBetween(0.5, 1.0);
     }
 
     /** Every other exchange takes a second longer. A search has four rounds with the smallest messages. */
@@ -288,7 +296,7 @@ class CalibrationTest {
         run.train(4 * run.step);
 
         assertThat(run.linkShare(run.oneRound())).isBetween(0.2, 1.0);
-        assertThat(run.linkShare(run.train(10))).isBetween(0.5, 1.0);
+        assertThat(linkShareAfter(10)).isBetween(0.5, 1.0);
         assertThat(run.longestExchange).isLessThanOrEqualTo(1);
     }
 
@@ -402,7 +410,7 @@ class CalibrationTest {
         AutomaticChoice choice = new AutomaticChoice(2, 8, 1);
         Measurement measured = RecentTimes.combine(choice, replies, 7, 8, 0, ownPace);
 
-        assertThat(RoundCosts.through(measured, measured, 0.25).expectedSteps(2, choice.load()))
+        assertThat(new RoundCosts(0.25, measured.skew(), measured.exchange(), 0, 0, 0).expectedSteps(choice))
                 .isCloseTo(expected, within(0.1));
     }
 
@@ -413,10 +421,10 @@ class CalibrationTest {
             assertThat(run.seconds).isLessThan(60);
             run.oneRound();
         }
-        double cold = run.oneRound().turn();
+        double cold = run.oneRound().fragments();
         run.rate = 100e6;
 
-        assertThat(run.train(6).turn()).isLessThan(cold);
+        assertThat((double) run.train(6).fragments()).isLessThan(cold);
     }
 
     @Test
