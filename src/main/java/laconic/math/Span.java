@@ -1,5 +1,9 @@
 package laconic.math;
 
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+
 /** The consecutive coordinates {@code from} … {@code to} − 1 of a vector. */
 public record Span(int from, int to) {
 
@@ -8,6 +12,19 @@ public record Span(int from, int to) {
     /** All coordinates of a vector. */
     public static Span all(int length) {
         return new Span(0, length);
+    }
+
+    /** The coordinates of any of these spans, in ascending spans that do not overlap. */
+    public static List<Span> union(List<Span> spans) {
+        List<Span> union = new ArrayList<>();
+        for (Span next : spans.stream().sorted(Comparator.comparingInt(Span::from)).toList()) {
+            if (!union.isEmpty() && next.from < union.getLast().to) {
+                union.add(union.removeLast().hull(next));
+            } else if (!next.isEmpty()) {
+                union.add(next);
+            }
+        }
+        return union;
     }
 
     public int length() {

@@ -1,5 +1,6 @@
 package laconic.node;
 
+import java.util.List;
 import laconic.compress.NonFiniteException;
 import laconic.compress.Payload;
 import laconic.compress.coding.DecodeException;
@@ -25,6 +26,18 @@ public interface Gradients extends NodeFuture {
 
     /** Begins the step of a round. Gradients that an earlier step still waited for are no longer wanted. */
     void begin(long round);
+
+    /**
+     * Says after {@link #begin} whose uplinks the gradient is for. Without this call it is for this round's.
+     *
+     * @param thisRound false if this round's uplinks have left already, with the last gradient
+     * @param nextRound whether the node would take the next round's uplinks from this gradient, too
+     * @return for each slice, the coordinates of the next round that the gradient will have; empty if that round needs its own gradient.
+     *     They stay readable until the next gradient is requested, but for those that {@link #beforeChange} announces
+     */
+    default List<Span> serve(boolean thisRound, boolean nextRound) {
+        return List.of();
+    }
 
     /** Selects the round's h-th mini-batch for the following gradients. A round begins with batch 0. */
     default void batch(int h) {}

@@ -18,6 +18,8 @@ public record Timer(Cause cause, long number) {
         FUTURE_DONE,
         /** The heartbeat of a slow gradient is due. */
         WORKING,
+        /** The heartbeat of a downlink that waits for such a gradient is due. */
+        HOLDING,
         /** An evaluation result may be ready, or its request may have timed out. */
         EVALUATION,
         /** The heartbeat of a slow evaluation is due. */

@@ -1,5 +1,6 @@
 package laconic.node;
 
+import java.util.List;
 import laconic.compress.Payload;
 import laconic.compress.coding.DecodeException;
 import laconic.compress.coding.StateReader;
@@ -19,6 +20,11 @@ public abstract class WatchedGradients implements Gradients {
     @Override
     public void begin(long round) {
         source.begin(round);
+    }
+
+    @Override
+    public List<Span> serve(boolean thisRound, boolean nextRound) {
+        return source.serve(thisRound, nextRound);
     }
 
     @Override

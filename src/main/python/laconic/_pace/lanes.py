@@ -97,7 +97,7 @@ class Lanes:
         self.before_suspect: Callable[[], None] = lambda: None
         self.on_over: Callable[[int, Callable[[], bool]], None] = lambda *_: None
         """Gets the lane of a pass that has no more numbers, and a test of whether that pass is settled."""
-        self._merges, self._fragments, self._idle_steps = 0, 1, 0
+        self._merges, self._turn, self._idle_steps = 0, (1, 0), 0
 
     def __getitem__(self, lane: int) -> Lane:
         return self._lanes.setdefault(lane, Lane())
@@ -394,9 +394,9 @@ class Lanes:
                 self._tell_merged(lane, count)
         for lane in filter(self._is_settling, list(self._received)):  # No draw brings its ledger.
             self._ask("ledger", lane, 0)
-        if self._fragments != self._rounds.fragments:  # The new fragments need a whole turn.
-            self._fragments = self._rounds.fragments
-            self._travelling = deque((self._merges + self._fragments, counts) for _, counts in self._travelling)
+        if self._turn != self._rounds.turn:  # The new fragments need a whole turn.
+            self._turn = self._rounds.turn
+            self._travelling = deque((self._merges + self._rounds.fragments, counts) for _, counts in self._travelling)
 
     def has_left_pass(self) -> bool:
         """Whether the script has done so since the last merge."""

@@ -72,7 +72,7 @@ class Rounds:
         self.reported_steps = 0  # of the last round
         self.delay = 0
         self.warm_up_rounds = 0
-        self.fragments = 1
+        self.turn = 1, 0  # its rounds, and the further ones that a report waits for if two rounds are in flight
         self.unsent = 0  # the fragments that still have to report the steps of earlier rounds
         self.ahead = False  # whether the loop has reported a round, and not merged its answer
         self.residual_check: ResidualCheck | None = None
@@ -87,10 +87,15 @@ class Rounds:
         """Opens this process's first round."""
         if request["residual"] and not request.get("gossip") and self._connection.round == self._connection.first_round:
             self.residual_check = group.current.on_leader(lambda: ResidualCheck(self._exchange.trained.size))
-        self.fragments = request["fragments"]
+        self.turn = _turn(request)
         # A returning worker may report a round before its first step. Its wait so far was no training.
         self.start_clock()
         self._open(request, merges=False, observer=self.residual_check.see_initial if self.residual_check else None)
+
+    @property
+    def fragments(self) -> int:
+        """The reports after which a step is in the common model."""
+        return sum(self.turn)
 
     @property
     def takes_gradients(self) -> bool:
@@ -270,7 +275,7 @@ class Rounds:
             logged, progress = collected()
         times, self.reported_steps = self._timer.take(), self.taken
         connection.round, self.unsent = connection.round + 1, max(0, self.owed - 1)
-        connection.tell({"steps": self.taken, "turns": 1 / self.fragments if self.taken else 0, **times, **progress})
+        connection.tell({"steps": self.taken, "turns": 1 / self.turn[0] if self.taken else 0, **times, **progress})
         # Such a round may be too short for the script to log anything, or have no steps at all.
         self._logged = {
             **(self._logged if self.delay == AUTO or self.fragments > 1 or not self.taken else {}),
@@ -303,8 +308,9 @@ class Rounds:
         self.steps, self.delay = request["count"], request["delay"]
         if self._warms_up:
             self.steps = min(self.steps, WARM_UP_STEPS)
-        if self.fragments != request["fragments"]:  # The new fragments need a whole turn.
-            self.fragments, self.unsent = request["fragments"], self.unsent and request["fragments"]
+        if self.turn != _turn(request):  # The new fragments need a whole turn.
+            self.turn = _turn(request)
+            self.unsent = self.unsent and self.fragments
         with self._timer.counting("copied"):
             if merges:
                 if self.residual_check:
@@ -336,3 +342,7 @@ class Rounds:
             self._exchange.restore(saved)
             self.ahead = True
         return self.ahead
+
+
+def _turn(request: Request) -> tuple[int, int]:
+    return request["fragments"], request.get("lead", 0)

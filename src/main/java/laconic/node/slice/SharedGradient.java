@@ -3,6 +3,7 @@ package laconic.node.slice;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.LongConsumer;
+import java.util.function.LongPredicate;
 import java.util.stream.IntStream;
 import laconic.compress.NonFiniteException;
 import laconic.compress.Payload;
@@ -18,7 +19,8 @@ import laconic.node.Gradients;
 
 /**
  * Computes a worker's gradient once a round, and gives each slice of the model its part. The computation starts when all slices have their
- * part of the model for the same round. Each slice's step requests one gradient a round.
+ * part of the model for the same round. Each slice's step requests one gradient a round. With an {@link Overlap}, a slice takes the
+ * gradient of the round before, and waits for no other slice.
  */
 final class SharedGradient {
 
@@ -27,6 +29,8 @@ final class SharedGradient {
     private final Gradients source;
     private final Slices slices;
     private final LongConsumer beforeGradient;
+    private final LongPredicate mayOverlap;
+    private final Overlap overlap;
     /** Each slice's part of the model; null until the slice requests a gradient. */
     private final Ranges[] point;
     /** The round of each slice's step. */
@@ -41,10 +45,18 @@ final class SharedGradient {
     /** Why this round has no gradient; null if it has one. */
     private RuntimeException refusal;
 
+    /** A refusal that came after all uplinks of its round had left. It is the next round's instead. */
+    private RuntimeException lateRefusal;
+
     private boolean restoring;
 
-    /** @param beforeGradient called with the round, while all replicas hold that round's model */
-    SharedGradient(Gradients source, Slices slices, LongConsumer beforeGradient) {
+    /**
+     * @param beforeGradient called with the round, while all replicas hold that round's model
+     * @param mayOverlap whether a round's uplinks may be early
+     */
+    SharedGradient(Gradients source, Slices slices, LongConsumer beforeGradient, LongPredicate mayOverlap) {
+        this.mayOverlap = mayOverlap;
+        overlap = new Overlap(slices.count());
         this.source = source;
         this.slices = slices;
         this.beforeGradient = beforeGradient;
@@ -65,24 +77,44 @@ final class SharedGradient {
 
     /** Whether the gradient that a slice waits for will never arrive. {@code newest} is the highest round of any slice. */
     boolean isMissed(int slice, long newest) {
-        return rounds[slice] == round ? !open : rounds[slice] < newest;
+        return rounds[slice] == round ? !open : rounds[slice] < newest && !overlap.isOpen(rounds[slice]);
+    }
+
+    /** Whether a slice's downlink of the round {@code next} must wait until the pending gradient has arrived. */
+    boolean isBeforeGradient(int slice, long next) {
+        return overlap.isEarly(slice) && next == rounds[slice] + 1 && rounds[slice] == round && isPending();
+    }
+
+    /** Whether it must wait until the other slices have reached this slice's round, whose gradient is requested only then. */
+    boolean isBeforeOthers(int slice, long next) {
+        return overlap.isEarly(slice) && next == rounds[slice] + 1 && overlap.isOpen(rounds[slice]);
     }
 
     /** Requests the gradient from the source, or polls for it again. */
     void request() {
         try {
             gradient = source.gradient(Ranges.joined(List.of(point)));
+            overlap.onGradient(gradient);
         } catch (NonFiniteException | DeclinedException e) {
             refusal = e;
+            lateRefusal = overlap.areAllEarly() ? e : null;
         }
     }
 
-    private void askIfComplete(long next) {
-        if (next != round && IntStream.range(0, point.length).allMatch(s -> point[s] != null && rounds[s] == next)) {
-            beforeGradient.accept(next);
-            round = next;
-            open = true;
+    /** Call it between the slices' steps, because the request ends the last gradient, which an early slice reads during its step. */
+    void askIfComplete() {
+        long next = rounds[0];
+        if (next == round || !IntStream.range(0, point.length).allMatch(s -> point[s] != null && rounds[s] == next)) {
+            return;
+        }
+        beforeGradient.accept(next);
+        round = next;
+        open = true;
+        refusal = lateRefusal;
+        lateRefusal = null;
+        if (refusal == null) {
             source.begin(round);
+            overlap.expect(round + 1, source.serve(!overlap.areAllEarly(), mayOverlap.test(round + 1)));
             source.batch(0);
             request();
         }
@@ -101,6 +133,7 @@ final class SharedGradient {
             @Override
             public void begin(long next) {
                 rounds[slice] = next;
+                overlap.closeUpTo(next - 1);
             }
 
             @Override
@@ -116,7 +149,11 @@ final class SharedGradient {
             public Oracle.Gradient gradient(Ranges x) {
                 if (point[slice] == null) {
                     point[slice] = x;
-                    askIfComplete(rounds[slice]);
+                    Oracle.Gradient early = overlap.take(slice, rounds[slice]);
+                    if (early != null) {
+                        return early.from(offset);
+                    }
+                    askIfComplete();
                 }
                 if (refusal != null) {
                     throw refusal;
@@ -127,6 +164,10 @@ final class SharedGradient {
             /** The first slice to settle notifies the source, before any part of the model changes. */
             @Override
             public void settle(boolean counted) {
+                if (point[slice] != null) {
+                    overlap.closeUpTo(rounds[slice]);
+                }
+                overlap.onSettled(slice);
                 point[slice] = null;
                 if (open && !restoring) {
                     open = false;
@@ -138,11 +179,13 @@ final class SharedGradient {
 
             @Override
             public void beforeChange(int from, StateVector x, Span span, Payload counted) {
+                overlap.onChange(slice, span.shifted(offset + from));
                 source.beforeChange(offset + from, x, span, counted);
             }
 
             @Override
             public void beforeAdding(int from, StateVector x, Payload increment, double rate) {
+                overlap.onChange(slice, increment.span().shifted(offset + from));
                 source.beforeAdding(offset + from, x, increment, rate);
             }
 

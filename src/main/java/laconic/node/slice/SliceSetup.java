@@ -50,6 +50,11 @@ public record SliceSetup(
         return returnsInBackground() && slices.methods().get(0).leavesResidual();
     }
 
+    /** Whether this round's uplinks may be those of an {@link Overlap}. An evaluation or the end after the round needs idle scripts. */
+    boolean allowsEarlyUplinks(long round) {
+        return fetchesInPlace() && waitsForAll() && round + 1 < rounds && cadence.atEachPause().lastIncluded(round + 1) <= round;
+    }
+
     /** The size of a worker's replicas. */
     long modelBytes() {
         long each = slices.methods().get(0).streams().get(0).isPacked() ? Float.BYTES : Double.BYTES;

@@ -6,6 +6,7 @@ import laconic.node.ForwardingOutbox;
 import laconic.node.Message;
 import laconic.node.NodeFuture;
 import laconic.node.Outbox;
+import laconic.node.Plan;
 import laconic.node.Report;
 import laconic.node.Timer;
 import laconic.node.server.WorkerNode;
@@ -18,6 +19,7 @@ final class SliceWorker extends ForwardingOutbox {
     private final SlicedNode owner;
     private final int slice;
     final WorkerNode node;
+    private final HeldDownlinks held;
 
     /** Retained while the node rejoins, in case no other worker has the slice. Null for the initial state. */
     private List<Replica> replicas;
@@ -38,7 +40,13 @@ final class SliceWorker extends ForwardingOutbox {
 
     /** @param returning whether this process replaces one that was lost */
     SliceWorker(
-            SlicedNode owner, int slice, WorkerNode node, boolean returning, Supplier<List<Replica>> initialReplicas) {
+            SlicedNode owner,
+            int slice,
+            WorkerNode node,
+            Plan plan,
+            boolean returning,
+            Supplier<List<Replica>> initialReplicas) {
+        held = new HeldDownlinks(plan);
         this.initialReplicas = initialReplicas;
         this.owner = owner;
         this.slice = slice;
@@ -71,12 +79,50 @@ final class SliceWorker extends ForwardingOutbox {
     }
 
     void onMessage(int from, Message message) {
+        long round = roundOf(message);
+        if (owner.holds(slice, round)) {
+            held.add(from, message, round, this);
+            return;
+        }
+        if (round >= held.round()) {
+            held.takeAll().forEach(each -> deliver(each.from(), each.message()));
+        }
+        deliver(from, message);
+    }
+
+    private static long roundOf(Message message) {
+        return switch (message) {
+            case Message.Downlink downlink -> downlink.round();
+            case Message.Update update -> update.downlink().round();
+            default -> Message.Downlink.NONE;
+        };
+    }
+
+    private void deliver(int from, Message message) {
         node.onMessage(from, message, this);
-        Message bare = message instanceof Message.Update update ? update.downlink() : message;
-        if (bare instanceof Message.Downlink downlink && downlink.round() == node.caughtUp()) {
-            servedRound = downlink.round();
+        if (roundOf(message) != Message.Downlink.NONE && roundOf(message) == node.caughtUp()) {
+            servedRound = node.caughtUp();
         }
         retainReplicas();
+    }
+
+    boolean mayRelease() {
+        return held.round() != Message.Downlink.NONE && !owner.holds(slice, held.round());
+    }
+
+    /** Applies the held downlink, unless it must still wait. */
+    void release() {
+        if (mayRelease()) {
+            held.takeAll().forEach(each -> deliver(each.from(), each.message()));
+        }
+    }
+
+    void onTimer(Timer timer) {
+        if (timer.cause() != Timer.Cause.HOLDING) {
+            node.onTimer(timer, this);
+        } else if (held.heartbeatFor(timer, this) instanceof Message.Heartbeat working) {
+            toServer(working);
+        }
     }
 
     void onCallToFetch(long round) {
@@ -110,6 +156,7 @@ final class SliceWorker extends ForwardingOutbox {
     }
 
     void changeServer() {
+        held.takeAll();
         calledRound = Message.Downlink.NONE;
         servedRound = Message.Downlink.NONE;
         node.changeServer(replicas());

@@ -105,17 +105,11 @@ public final class SlicedNode implements Node {
         assignment = slices.firstAssignment();
         assigned = !returning;
         checkpoints = new ModelCheckpoints(setup, self, disk);
-        gradient = new SharedGradient(data, slices, round -> {
-            if (data.skipsCheckpoint(round)) {
-                return;
-            }
-            boolean isWanted = data.wantsCheckpoint(round);
-            if (checkpoints.writeIfDue(round, isWanted, workers, out)) {
-                data.checkpointed();
-            } else if (isWanted) {
-                checkpoints.failure().ifPresent(data::onCheckpointFailed);
-            }
-        });
+        gradient = new SharedGradient(
+                data,
+                slices,
+                this::checkpointIfDue,
+                round -> setup.allowsEarlyUplinks(round) && assignment.frozen().isEmpty());
         boolean isLarge = slices.methods().get(0) instanceof RangedMethod; // Else a server's heap has the old answers.
         Ring answers = setup.fetchesInPlace() && isLarge ? disk.ring(setup.modelBytes()) : null;
         for (int s = 0; s < slices.count(); s++) {
@@ -129,7 +123,7 @@ public final class SlicedNode implements Node {
                 SliceWorker.model(node.replicas()).forEach(each -> each.keepIncrements(answers));
             }
             workers.add(new SliceWorker(
-                    this, s, node, returning, () -> new WorkerStreams(plan, method.streams(), self).ends()));
+                    this, s, node, plan, returning, () -> new WorkerStreams(plan, method.streams(), self).ends()));
         }
         fetches = new Fetches(workers, setup, data);
         sendingOrder = slices.methods().get(0).streams().get(0).compressor() instanceof FragmentCompressor
@@ -140,6 +134,18 @@ public final class SlicedNode implements Node {
         timers = new SliceTimers(slices.count());
         servers = new HostedServers(this, setup, workers, answers);
         servers.create(IntStream.range(0, slices.count()).filter(s -> !returning && slices.host(s) == self));
+    }
+
+    private void checkpointIfDue(long round) {
+        if (data.skipsCheckpoint(round)) {
+            return;
+        }
+        boolean isWanted = data.wantsCheckpoint(round);
+        if (checkpoints.writeIfDue(round, isWanted, workers, out)) {
+            data.checkpointed();
+        } else if (isWanted) {
+            checkpoints.failure().ifPresent(data::onCheckpointFailed);
+        }
     }
 
     public void observe(Observer by) {
@@ -342,7 +348,7 @@ public final class SlicedNode implements Node {
         on(host, () -> {
             SliceTimers.Owned owned = timers.unwrap(timer);
             switch (owned.owner()) {
-                case WORKER -> workers.get(owned.slice()).node.onTimer(owned.timer(), workers.get(owned.slice()));
+                case WORKER -> workers.get(owned.slice()).onTimer(owned.timer());
                 case SERVER -> servers.ifHere(owned.slice(), server -> server.node.onTimer(owned.timer(), server));
                 case NODE -> onOwnTimer(owned.timer());
             }
@@ -403,9 +409,11 @@ public final class SlicedNode implements Node {
         local.add(event);
         while (!local.isEmpty()) {
             local.remove().run();
+            gradient.askIfComplete();
             long newest = newestRound();
             // All slice workers get the gradient before any of them can receive the next round.
             sendingOrder.forEach(each -> each.proceed(gradient, newest));
+            sendingOrder.stream().filter(SliceWorker::mayRelease).findFirst().ifPresent(it -> local.add(it::release));
             servers.all().forEach(SliceServer::proceed);
             if (assigned && setup.returnsInBackground()) {
                 comeOrGo();
@@ -426,6 +434,13 @@ public final class SlicedNode implements Node {
             armed = true;
             out.wakeAfter(setup.plan().retryNanos(), timers.wrap(Owner.NODE, 0, new Timer(Timer.Cause.RETRY, 0)));
         }
+    }
+
+    /** Whether a slice's downlink of this round must wait. The other slices may be frozen, and a move waits for all downlinks. */
+    boolean holds(int slice, long round) {
+        return takesPart()
+                && (gradient.isBeforeGradient(slice, round)
+                        || gradient.isBeforeOthers(slice, round) && assignment.frozen().isEmpty());
     }
 
     private boolean takesPart() {

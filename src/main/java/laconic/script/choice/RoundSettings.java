@@ -33,6 +33,11 @@ public interface RoundSettings {
         return false;
     }
 
+    /** Whether this round's report may serve the next round. Only in an overlap does that fix the next round's settings early. */
+    default boolean reportsAhead(long round) {
+        return overlaps(round) && overlaps(round + 1);
+    }
+
     Compressor compressor(long round);
 
     /** The highest rank of the part that precedes an uplink's signs; 0 for no such part. */

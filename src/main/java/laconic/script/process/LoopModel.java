@@ -57,6 +57,12 @@ final class LoopModel extends WorkerModel<LoopModel.Result> {
     }
 
     @Override
+    public List<Span> serve(boolean thisRound, boolean nextRound) {
+        RoundSettings automatic = processes.automatic();
+        return vector.serve(round(), thisRound, nextRound && automatic != null && automatic.reportsAhead(round()));
+    }
+
+    @Override
     Answer<Result> ask(long round, RequestParameters x, Ranges z, Result spare, List<Answer<Result>> earlier) {
         for (Answer<Result> each : earlier) {
             if (each.result().copy == null) {
@@ -88,6 +94,7 @@ final class LoopModel extends WorkerModel<LoopModel.Result> {
             fields.putAll(processes.loop(worker).stop.place());
         }
         RoundSettings automatic = processes.automatic();
+        fields.put(ScriptRequest.Steps.LEAD, automatic != null && automatic.overlaps(round) ? 1 : 0);
         ScriptRequest request = new ScriptRequest.Steps(
                 worker, round, automatic == null ? Math.max(1, plan.steps()) : automatic.steps(round), fields);
         CompletableFuture<Map<String, Double>> future = processes.ask(worker, request, x, NONE, NONE);

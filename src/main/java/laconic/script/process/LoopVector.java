@@ -7,9 +7,11 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import laconic.compress.Fragments;
 import laconic.compress.Payload;
 import laconic.compress.coding.DecodeException;
@@ -68,6 +70,9 @@ public final class LoopVector {
 
     /** With the automatic settings these take the place of {@link #held}, while only messages change the model. The keys are the ranges' offsets. */
     private final TreeMap<Integer, PayloadSum> sums = new TreeMap<>();
+
+    /** The coordinates of the next report; null for those of its own round. */
+    private List<Span> served;
 
     private List<Span> reported = List.of();
     private Window window;
@@ -146,6 +151,14 @@ public final class LoopVector {
         sums.clear();
     }
 
+    /** As {@link laconic.node.Gradients#serve}, for the next {@link #prepare}. */
+    List<Span> serve(long round, boolean thisRound, boolean nextRound) {
+        List<Span> own = thisRound ? fragments.spans(round) : List.of();
+        List<Span> next = nextRound ? fragments.spans(round + 1) : List.of();
+        served = Span.union(Stream.concat(own.stream(), next.stream()).toList());
+        return next;
+    }
+
     /** Writes the change that the loop must add, and returns the fields of a round's request. x is the round's model, and z is x − x⁰. */
     public Map<String, Object> prepare(long round, Parameters x, Ranges z) {
         boolean merges = valid && !pendingRequest.isCompletedExceptionally();
@@ -162,7 +175,9 @@ public final class LoopVector {
         List<int[]> toMerge = described(changed);
         invalidate();
         clearWindow(); // The loop merges before it reports.
-        reported = plan.residualInModel() ? fragments.spans(round) : List.of(Span.all(dimension));
+        reported = plan.residualInModel()
+                ? Objects.requireNonNullElseGet(served, () -> fragments.spans(round))
+                : List.of(Span.all(dimension));
         return Map.ofEntries(
                 Map.entry("vector", window.path().toString()),
                 Map.entry("merge", merges),

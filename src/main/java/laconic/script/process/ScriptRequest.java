@@ -57,6 +57,7 @@ public sealed interface ScriptRequest {
 
         static final String AGAIN = "again";
         static final String KEEP = "keep";
+        static final String LEAD = "lead";
 
         /** Whether the worker has written a checkpoint of this round, beside which the loop saves its state. */
         boolean keeps() {
@@ -68,9 +69,9 @@ public sealed interface ScriptRequest {
             return (boolean) extraFields.getOrDefault(AGAIN, false);
         }
 
-        /** The rounds in which a training loop reports every coordinate once. */
+        /** The rounds after which a training loop's step is in the common model. */
         int turnRounds() {
-            return (int) extraFields.getOrDefault("fragments", 1);
+            return (int) extraFields.getOrDefault("fragments", 1) + (int) extraFields.getOrDefault(LEAD, 0);
         }
 
         boolean gossips() {

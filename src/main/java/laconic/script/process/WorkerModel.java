@@ -97,6 +97,11 @@ public abstract sealed class WorkerModel<R> implements Gradients, AsyncEvaluator
         return asked && !awaited;
     }
 
+    /** That of the last {@link #begin}. */
+    final long round() {
+        return round;
+    }
+
     @Override
     public final void begin(long next) {
         round = next;

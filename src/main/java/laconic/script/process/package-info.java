@@ -76,7 +76,8 @@
  * <p>A loop reports through its {@link laconic.script.process.LoopVector}. {@code steps} names that file as
  * {@code vector}. If {@code merge} is set, the loop first adds the spans {@code changed} to its model, and else it loads x. After the steps
  * it writes the spans {@code report}. Further fields are the {@code delay}, the number of {@code fragments}, the {@code effective}
- * workers, and whether the {@code residual} stays in the model. On a cluster {@code steps} names the {@code folder} for the loop's
+ * workers, and whether the {@code residual} stays in the model. With {@code lead} 1 a report may travel only in the next round.
+ * On a cluster {@code steps} names the {@code folder} for the loop's
  * states, and sets {@code keep} if the worker has written a checkpoint of this round.
  *
  * <p>A loop that calls {@code optimizer.step(closure)} has {@code closure_rate} in its reply to {@code begin}: its learning rate. In a run

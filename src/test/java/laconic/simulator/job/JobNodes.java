@@ -12,7 +12,6 @@ import laconic.compress.BlockSigns;
 import laconic.compress.Compressor;
 import laconic.compress.Fragments;
 import laconic.compress.Identity;
-import laconic.compress.Senders;
 import laconic.compress.Wire;
 import laconic.compress.coding.Chunks;
 import laconic.experiment.Experiment;
@@ -66,7 +65,6 @@ final class JobNodes {
     private static final int RANGE = 600;
 
     final Plan plan;
-    Senders senders = Senders.ALL;
 
     /** The rounds between two checkpoints of a worker. */
     int checkpointEvery = 20;
@@ -148,8 +146,7 @@ final class JobNodes {
     private ServerMethod method(RoundSettings settings, int[] bounds, Span span) {
         Aggregation sum = (ends, up) -> (t, responders) -> (v, rate) -> Arrays.stream(responders.workers())
                 .forEach(i -> ends.up(up, i).newest().addTo(v, rate));
-        Compressor up = new Fragments(bounds, settings::fragments, round -> 1, senders)
-                .compressor(span, round -> new Identity());
+        Compressor up = scripts.fragments(settings).compressor(span, round -> new Identity());
         Compressor down = new Fragments(bounds, round -> 1).compressor(span, round -> new Identity());
         return new DoubleSqueeze(n, new double[span.length()], new Optimiser.Sgd(t -> 1, 0, false), up, down)
                 .with(DoubleSqueeze.Residual.IN_LOOP)

@@ -110,20 +110,22 @@ public final class MainJob {
         text = String.format(
                 Locale.ROOT,
                 """
-                seed = %d, workers = %d, slice-shares = %s, participation { lost = leave, quorum = 0.25 }
+                seed = %d, workers = %d, slice-shares = %s, slice-parts = %s, participation { lost = leave, quorum = 0.25 }
                 problem { type = least-squares, data { type = synthetic, rows = 8, features = 8 } }, method.type = double-squeeze, stop.rounds = 1
                 network { compute = 0s, latency = %dms, up = %d kbit, down = 10000 kbit }
                 faults { %s%s }""",
                 seed,
                 n,
                 Arrays.toString(shares),
+                Scripts.parts(seed),
                 random.nextInt(1, 60),
                 random.nextInt(1000, 10_000),
                 random.nextBoolean() ? "" : "loss = 0.02, duplicate = 0.05, reorder = 0.05, ",
                 fate.faults(n, firstTrains, random));
         experiment = Experiment.parse(text, "the main job", Path.of(""), List.of());
         scripts = new Scripts(steps, DIMENSION, stepNanos, experiment.sliceLayout(), sites);
-
+        scripts.alwaysOverlaps = Scripts.alwaysOverlaps(seed);
+        scripts.isUndisturbed = fate.is(Fate.Kind.NOTHING);
         nodes = new JobNodes(experiment, scripts, 1);
     }
 
@@ -140,7 +142,7 @@ public final class MainJob {
     }
 
     MainJob withParticipation(double share) {
-        nodes.senders = Senders.of(share, n);
+        scripts.senders = Senders.of(share, n);
         return this;
     }
 

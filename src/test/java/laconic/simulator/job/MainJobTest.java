@@ -83,6 +83,21 @@ class MainJobTest {
     }
 
     @Test
+    void mostRoundsOfAnOverlapLeaveBeforeTheirReport() {
+        int early = 0;
+        int all = 0;
+        for (int seed = 1; seed <= 10; seed++) {
+            MainJob job = new MainJob(seed);
+            job.scripts.alwaysOverlaps = true;
+            assertThat(job.violation()).as("seed %d: %s", seed, job).isNull();
+            early += job.scripts.earlyRounds;
+            all += job.scripts.n * job.scripts.fragments.size();
+        }
+        System.out.println(early + " of " + all);
+        assertThat(early).isGreaterThan(all / 2);
+    }
+
+    @Test
     void thatHoldsWithEqualSteps() {
         for (int seed = 1; seed <= Seeds.of(4); seed++) {
             MainJob job = MainJob.withRestart(seed, false).withEqualSteps();

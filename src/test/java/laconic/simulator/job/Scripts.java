@@ -4,10 +4,12 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.DoublePredicate;
 import java.util.stream.IntStream;
 import laconic.compress.Fragments;
+import laconic.compress.Senders;
 import laconic.method.topology.Mixing;
 import laconic.node.event.MeasuredLinks;
 import laconic.node.slice.SliceLayout;
@@ -43,13 +45,23 @@ final class Scripts {
     final long[] sentIn;
 
     MeasuredLinks links = MeasuredLinks.UNKNOWN;
+    Senders senders = Senders.ALL;
     boolean hasEqualSteps;
+
+    /** Whether two rounds are in flight whatever the hub has chosen. */
+    boolean alwaysOverlaps;
+
+    /** Whether nothing fails but single messages. */
+    boolean isUndisturbed;
 
     /** Whether the scripts linger at the end of a loop. One that takes its batches by {@code next} cannot. */
     boolean linger;
 
     /** Null with a server. */
     Mixing graph;
+
+    /** The rounds of all workers whose uplinks have left before their own report. */
+    int earlyRounds;
 
     int boards;
     long wantedCheckpoint = -1;
@@ -74,6 +86,16 @@ final class Scripts {
                                 .sum();
     }
 
+    /** The value of {@code slice-parts} in a seed's job. */
+    static String parts(long seed) {
+        int parts = new SplittableRandom(~seed).nextInt(1, 4);
+        return parts == 1 ? "null" : Integer.toString(parts);
+    }
+
+    static boolean alwaysOverlaps(long seed) {
+        return new SplittableRandom(-seed).nextBoolean();
+    }
+
     static int coordinate(long step, int dimension) {
         return (int) (step * 997 % dimension);
     }
@@ -89,6 +111,11 @@ final class Scripts {
 
     SettingsSchedule settings() {
         return new SettingsSchedule(layout, dimension, UplinkFactors.NONE, true);
+    }
+
+    /** Those of the uplinks to a server. */
+    Fragments fragments(RoundSettings settings) {
+        return new Fragments(layout.bounds(dimension), settings::fragments, round -> 1, senders);
     }
 
     Fragments gossipFragments(RoundSettings settings) {

@@ -105,6 +105,7 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
     private final Supplier<Saved> stateFile;
     private final Consumer<Saved> saveState;
     private final Peers peers;
+    private final RoundChecks checks;
     private final double[] unsent;
     private final Deque<Long> travelling = new ArrayDeque<>();
     private CompletableFuture<double[]> report;
@@ -141,6 +142,7 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
         this.process = process;
         settings = scripts.settings();
         settings.expectLinks(() -> scripts.links);
+        checks = new RoundChecks(scripts, settings);
         peers = new Peers(scripts.n, this, other -> other == worker ? this : null);
     }
 
@@ -174,7 +176,7 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
             reportedAt = now;
             reportedSteps = taken;
             taken = 0;
-            report.complete(unsent.clone());
+            report.complete(scripts.graph == null ? checks.onReport(round, model, travelling, unsent) : unsent.clone());
         }
     }
 
@@ -302,6 +304,7 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
             atMeeting = x.whole().clone();
         }
         report = new CompletableFuture<>();
+        checks.onRequest(round, x, step -> unsent[coordinate(step)] != 0);
         scripts.fragments.computeIfAbsent(round, absent -> new HashSet<>()).add(settings.fragments(round));
         while (!travelling.isEmpty() && unsent[coordinate(travelling.element())] == 0) {
             travelling.remove();
@@ -327,6 +330,11 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
         if (dropped != null) {
             dropped.complete(null);
         }
+    }
+
+    @Override
+    public List<Span> serve(boolean thisRound, boolean nextRound) {
+        return checks.serve(asked, thisRound, nextRound);
     }
 
     @Override

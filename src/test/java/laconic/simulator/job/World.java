@@ -66,11 +66,12 @@ final class World {
                 .map(worker -> worker == 0 || random.nextBoolean() ? 1 : 0)
                 .toArray();
         String text = """
-                seed = %s, workers = %s, slice-shares = %s, participation { lost = leave, quorum = 0.5 }
+                seed = %s, workers = %s, slice-shares = %s, slice-parts = %s, participation { lost = leave, quorum = 0.5 }
                 problem { type = least-squares, data { type = synthetic, rows = 8, features = 8 } }, method.type = double-squeeze, stop.rounds = 1
-                """.formatted(seed, n, Arrays.toString(shares));
+                """.formatted(seed, n, Arrays.toString(shares), Scripts.parts(seed));
         Experiment experiment = Experiment.parse(text, "the whole job", Path.of(""), List.of());
         scripts = new Scripts(steps, DIMENSION, stepNanos, experiment.sliceLayout(), sites);
+        scripts.alwaysOverlaps = Scripts.alwaysOverlaps(seed);
         // Most jobs believe in a slow link, whose rare notes make a seed cheap.
         scripts.links = random.nextInt(8) == 0
                 ? MeasuredLinks.UNKNOWN
