@@ -329,6 +329,22 @@ enum Mutant {
     MISSED_STEP_NOT_SKIPPED("node/slice/SliceWorker.java", "            node.skip(this);\n", ""),
     SKIPPED_ROUND_STAYS_OPEN("node/slice/SliceBarrier.java", "return skipped || ", "return "),
     GRADIENT_AT_SLICES_OF_TWO_ROUNDS("node/slice/SharedGradient.java", " && rounds[s] == next", ""),
+    EARLY_UPLINK_REPEATS_WHAT_IS_IN_FLIGHT(
+            Target.MAIN_JOB, "node/slice/Overlap.java", " && touched[slice].and(spans.get(slice)).isEmpty()", ""),
+    EARLY_UPLINK_READS_AFTER_THE_NEXT_REQUEST(
+            Target.MAIN_JOB,
+            "node/slice/SharedGradient.java",
+            "return early.from(offset);",
+            "askIfComplete(); return early.from(offset);"),
+    DOWNLINK_APPLIED_BEFORE_THE_REPORT(
+            Target.MAIN_JOB, "node/slice/SharedGradient.java", "== round && isPending()", "== round && false"),
+    DOWNLINK_APPLIED_BEFORE_THE_OTHER_SLICES(
+            Target.MAIN_JOB,
+            "node/slice/SharedGradient.java",
+            "+ 1 && overlap.isOpen(rounds[slice])",
+            "+ 1 && false"),
+    DOWNLINK_HELD_FOR_A_SLICE_THAT_HAS_PASSED(
+            Target.MAIN_JOB, "node/slice/Overlap.java", "if (passed >= round) {", "if (false) {"),
     RELEASE_OF_A_SLICE_NOT_REPEATED(
             "node/slice/SlicedHubNode.java", "                release(slice, part.round(), out);\n", ""),
     MEMBER_NOT_ASKED_AGAIN("actor/rules/OpenRequests.java", "now - each.getValue().at >= RETRY_NANOS", "false"),

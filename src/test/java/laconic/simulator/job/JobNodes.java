@@ -10,7 +10,6 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import laconic.compress.BlockSigns;
 import laconic.compress.Compressor;
-import laconic.compress.Fragments;
 import laconic.compress.Identity;
 import laconic.compress.Wire;
 import laconic.compress.coding.Chunks;
@@ -143,11 +142,11 @@ final class JobNodes {
                         .inFloat32(true));
     }
 
-    private ServerMethod method(RoundSettings settings, int[] bounds, Span span) {
+    private ServerMethod method(RoundSettings settings, Span span) {
         Aggregation sum = (ends, up) -> (t, responders) -> (v, rate) -> Arrays.stream(responders.workers())
                 .forEach(i -> ends.up(up, i).newest().addTo(v, rate));
         Compressor up = scripts.fragments(settings).compressor(span, round -> new Identity());
-        Compressor down = new Fragments(bounds, round -> 1).compressor(span, round -> new Identity());
+        Compressor down = scripts.answers().compressor(span, round -> new Identity());
         return new DoubleSqueeze(n, new double[span.length()], new Optimiser.Sgd(t -> 1, 0, false), up, down)
                 .with(DoubleSqueeze.Residual.IN_LOOP)
                 .with(sum)
@@ -162,9 +161,9 @@ final class JobNodes {
         for (int s = 0; s < scripts.layout.count(); s++) {
             Span slice = new Span(bounds[s], bounds[s + 1]);
             List<ServerMethod> ranges = IntStream.iterate(slice.from(), at -> at < slice.to(), at -> at + RANGE)
-                    .mapToObj(at -> method(settings, bounds, new Span(at, at + RANGE).and(slice)))
+                    .mapToObj(at -> method(settings, new Span(at, at + RANGE).and(slice)))
                     .toList();
-            methods.add(experiment.seed() % 4 != 1 ? method(settings, bounds, slice) : new RangedMethod(ranges));
+            methods.add(experiment.seed() % 4 != 1 ? method(settings, slice) : new RangedMethod(ranges));
         }
         return new SliceSetup(
                 new Slices(methods, scripts.layout, bounds, n),

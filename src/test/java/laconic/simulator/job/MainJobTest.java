@@ -93,7 +93,6 @@ class MainJobTest {
             early += job.scripts.earlyRounds;
             all += job.scripts.n * job.scripts.fragments.size();
         }
-        System.out.println(early + " of " + all);
         assertThat(early).isGreaterThan(all / 2);
     }
 

@@ -2,11 +2,14 @@ package laconic.simulator.job;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.DoublePredicate;
+import java.util.function.LongToIntFunction;
 import java.util.stream.IntStream;
 import laconic.compress.Fragments;
 import laconic.compress.Senders;
@@ -48,7 +51,7 @@ final class Scripts {
     Senders senders = Senders.ALL;
     boolean hasEqualSteps;
 
-    /** Whether two rounds are in flight whatever the hub has chosen. */
+    /** Whether two rounds are in flight whatever the hub has chosen. That takes more fragments than so small a model would get. */
     boolean alwaysOverlaps;
 
     /** Whether nothing fails but single messages. */
@@ -65,6 +68,9 @@ final class Scripts {
 
     int boards;
     long wantedCheckpoint = -1;
+
+    /** By round, the number of the uplinks' fragments; 1 if the machines disagree. */
+    private final Map<Long, Integer> uplinkFragments = new HashMap<>();
 
     Scripts(int steps, int dimension, long[] stepNanos, SliceLayout layout, SiteChecks sites) {
         n = stepNanos.length;
@@ -115,7 +121,17 @@ final class Scripts {
 
     /** Those of the uplinks to a server. */
     Fragments fragments(RoundSettings settings) {
-        return new Fragments(layout.bounds(dimension), settings::fragments, round -> 1, senders);
+        LongToIntFunction count = round -> {
+            int own = settings.fragments(round) + (alwaysOverlaps ? 2 : 0);
+            uplinkFragments.merge(round, own, (one, other) -> one.equals(other) ? one : 1);
+            return own;
+        };
+        return new Fragments(layout.bounds(dimension), count, round -> 1, senders);
+    }
+
+    /** An answer has all that the round's uplinks have brought, so no step waits in the server's residual. */
+    Fragments answers() {
+        return new Fragments(layout.bounds(dimension), round -> uplinkFragments.getOrDefault(round, 1));
     }
 
     Fragments gossipFragments(RoundSettings settings) {
