@@ -160,7 +160,7 @@ class Rounds:
         """Merges the last answer if it is due, and reports the open round if it has all its steps."""
         with self.waiting(), self._exchange.motion.without_script():
             aligns = self.delay == AUTO and not self._connection.sharing.dealt_to
-            if aligns and self.ahead and self.taken == self.steps:
+            if aligns and self.ahead and self.taken == self.steps and not self.turn[1]:
                 self._wait_budget.wait(self._connection.channel.has_line)
             if self._warms_up and self.ahead and self.taken >= WARM_UP_STEPS:
                 self._connection.channel.has_line(WARM_UP_WAIT_SECONDS)

@@ -1,7 +1,7 @@
 """Limits how long a training loop with `delay = auto` waits for a late answer from the server.
 
 The workers' steps do not end together. A worker that just misses the answer makes the round one step longer for all.
-One short wait aligns it with the others.
+One short wait aligns it with the others. Overlapping rounds need no such wait, because the exchange sets their pace.
 """
 
 from __future__ import annotations
