@@ -133,12 +133,21 @@ public sealed interface RunEvent
         }
     }
 
-    record SlowUplink(int worker, MeasuredLinks links) implements News {
+    record SlowUplink(int worker, Rates rates) implements News {
+
+        /** The part of {@link MeasuredLinks} that a server's log stores. */
+        public record Rates(double slowest, double downlink, double uplink, double roundTrip) {}
+
+        public static SlowUplink of(int worker, MeasuredLinks links) {
+            return new SlowUplink(
+                    worker, new Rates(links.slowest(), links.downlink(), links.uplink(), links.roundTrip()));
+        }
+
         @Override
         public String text() {
-            String words = "Worker %d has a slow uplink, or was busy when it connected: %.3g Mbit/s,"
-                    + " where the slowest downlink has %.3g. It gets every answer, and sends only as much as its link allows.";
-            return String.format(Locale.ROOT, words, worker, links.uplink() / 1e6, links.downlink() / 1e6);
+            String words = "Worker %d has a slow uplink: %.3g Mbit/s, where the slowest downlink has %.3g."
+                    + " It gets every answer, and sends only as much as its link allows.";
+            return String.format(Locale.ROOT, words, worker, rates.uplink / 1e6, rates.downlink / 1e6);
         }
     }
 

@@ -111,6 +111,6 @@ final class UplinkSchedule {
             return null;
         }
         isTold = true;
-        return new RunEvent.SlowUplink(worker, links);
+        return RunEvent.SlowUplink.of(worker, links);
     }
 }

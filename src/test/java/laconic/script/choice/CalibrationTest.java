@@ -310,7 +310,7 @@ class CalibrationTest {
         assertThat(run.machines.get(1).turns(run.round)).isEqualTo(5);
         assertThat(run.told)
                 .containsExactly(
-                        "Worker 1 has a slow uplink, or was busy when it connected: 10.0 Mbit/s, where the slowest downlink has 100."
+                        "Worker 1 has a slow uplink: 10.0 Mbit/s, where the slowest downlink has 100."
                                 + " It gets every answer, and sends only as much as its link allows.");
     }
 
