@@ -122,7 +122,15 @@ public final class Calibration {
                 ? null
                 : new RunEvent.Chosen(
                         news.choice().explained(rule, rank, ownPace, news.step(), news.exchange()),
-                        news.choice().keys(rule, rank));
+                        fixed(news).keys(rule, rank));
+    }
+
+    /** Fixed settings have one round in flight, so a round needs the steps of a whole exchange. */
+    private static AutomaticChoice fixed(Measurement news) {
+        AutomaticChoice choice = news.choice();
+        return choice.overlaps()
+                ? choice.withSteps(Math.max(choice.steps(), (int) Math.ceil(news.exchange() / news.step())))
+                : choice;
     }
 
     private void measure(long end, long newestRound, boolean ownPace, double seconds) {

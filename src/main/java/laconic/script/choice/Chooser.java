@@ -26,8 +26,8 @@ final class Chooser implements Search {
     /** A choice may exceed the limits of the pause and of more bits by this factor. */
     private static final double TOLERANCE = 1.2;
 
-    /** Missing bits count as this share of more lateness at least, so that an idle link gets them. */
-    private static final double BITS_LOSS = 0.1;
+    /** Missing bits count as this share of more lateness at least, and so do missing steps of loops that align. */
+    private static final double SMALL_LOSS = 0.1;
 
     /** A change costs as much as twice the lateness for this share of a turn, */
     private static final double CHANGE_TURNS = 0.5;
@@ -149,6 +149,8 @@ final class Chooser implements Search {
         estimate.add(now);
         RoundCosts costs = estimate.costs();
         AutomaticChoice best = AutomaticChoice.of(costs, sliceLength, loadMax(now));
+        // The first estimates are of cold code. Many planned steps would keep the rounds long, and so delay the next measurement.
+        best = hasChosen() || best.bits() > 1 ? best : costs.paced(best);
         if (meets) { // A meeting lasts a whole turn of the same fragments. So only the small messages are left behind.
             return FEWER_FRAGMENTS * best.fragments() <= present.fragments() ? best.withoutOverlap() : present;
         }
@@ -189,7 +191,11 @@ final class Chooser implements Search {
         double late = present.lateness(costs) / best.lateness(costs) - AS_GOOD;
         double overLimits = Math.max(costs.pauseLoad(present), present.bitsLoad(costs)) - TOLERANCE;
         double loss = Math.max(late, overLimits);
-        return best.bits() > present.bits() && best.load() > present.load() ? Math.max(loss, BITS_LOSS) : loss;
+        boolean lacksBits = best.bits() > present.bits() && best.load() > present.load();
+        boolean lacksSteps = costs.skew() == 0
+                && !present.overlaps()
+                && present.steps() < costs.planned(present).steps();
+        return lacksBits || lacksSteps ? Math.max(loss, SMALL_LOSS) : loss;
     }
 
     private double costOfChange(AutomaticChoice next, RoundCosts costs) {
@@ -204,7 +210,8 @@ final class Chooser implements Search {
         if (announced == null || calm == CALM && !announced.equals(choice) && isUnlike(choice, lateness)) {
             announced = choice;
             announcedLateness = lateness;
-            news = chosen;
+            int steps = (int) Math.round(estimate.costs().expectedSteps(choice));
+            news = chosen.withChoice(choice.withSteps(choice.bits() == 1 ? steps : choice.steps()));
         }
     }
 

@@ -46,6 +46,9 @@ public record RoundCosts(
     /** Overlapping rounds are planned so that the exchange outlasts their steps by this factor. The link then never waits for the loop. */
     private static final double PACE = 1.25;
 
+    /** A loop takes up to this many times its planned steps before it waits for an answer, as in {@code rounds.py}. */
+    private static final int AHEAD = 4;
+
     private static final int STEPS_MAX = 1_000_000;
 
     /** Of a quiet link, with reports that leave at once, and one round in flight. */
@@ -62,14 +65,19 @@ public record RoundCosts(
         return pause + pausePerModel / fragments;
     }
 
-    /** The choice with the steps that suit its messages: those of a quick exchange, or more if the loop would else pause too much. */
+    /** The choice with the steps that suit its messages. Without an overlap these are the steps of a quick exchange, so that the loops align. */
     AutomaticChoice planned(AutomaticChoice messages) {
+        double quick = (1 - spread) * stepsOfExchange(messages) + lag;
+        return messages.overlaps()
+                ? paced(messages)
+                : messages.withSteps(whole(Math.max(stepsForPause(messages), quick)));
+    }
+
+    /** The choice with so few steps that the exchange sets the pace, also if it is much quicker than expected. The pause may forbid that. */
+    AutomaticChoice paced(AutomaticChoice messages) {
         double needed = stepsForPause(messages);
-        if (!messages.overlaps()) {
-            return messages.withSteps(whole(Math.max(needed, (1 - spread) * stepsOfExchange(messages) + lag)));
-        }
-        double paced = pacedSteps(messages);
-        return messages.withSteps(whole(paced < needed ? needed : Math.floor(paced / PACE / PACE)));
+        double exchanged = messages.overlaps() ? pacedSteps(messages) : stepsOfExchange(messages);
+        return messages.withSteps(whole(exchanged < needed ? needed : Math.max(Math.floor(needed), exchanged / AHEAD)));
     }
 
     private static int whole(double steps) {
