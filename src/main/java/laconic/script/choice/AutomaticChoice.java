@@ -45,7 +45,12 @@ public record AutomaticChoice(int steps, int fragments, int bits, boolean overla
 
     /** The best choice with a {@link #load} of at most {@code loadMax}, for slices of this length. More bits never lengthen the turn. */
     public static AutomaticChoice of(RoundCosts costs, int sliceLength, double loadMax) {
-        AutomaticChoice signs = withSigns(costs, sliceLength, loadMax);
+        return of(costs, sliceLength, loadMax, false);
+    }
+
+    /** @param keepsOverlap whether to prefer overlapping rounds, as long as any would keep the exchange busy */
+    static AutomaticChoice of(RoundCosts costs, int sliceLength, double loadMax, boolean keepsOverlap) {
+        AutomaticChoice signs = withSigns(costs, sliceLength, loadMax, keepsOverlap);
         return IntStream.of(DENSE, 4, 2)
                 .mapToObj(bits -> new AutomaticChoice(signs.steps, signs.fragments, bits))
                 .filter(each -> each.load() <= loadMax && each.bitsLoad(costs) <= 1)
@@ -53,7 +58,7 @@ public record AutomaticChoice(int steps, int fragments, int bits, boolean overla
                 .orElse(signs);
     }
 
-    private static AutomaticChoice withSigns(RoundCosts costs, int sliceLength, double loadMax) {
+    private static AutomaticChoice withSigns(RoundCosts costs, int sliceLength, double loadMax, boolean keepsOverlap) {
         int most = smallest(1, sliceLength).fragments;
         int fewest = (int) Math.min(most, Math.max(1, Math.ceil(BlockSigns.OVERHEAD / loadMax - 1e-9)));
         AutomaticChoice best = costs.planned(new AutomaticChoice(1, fewest, 1));
@@ -62,7 +67,9 @@ public record AutomaticChoice(int steps, int fragments, int bits, boolean overla
         for (int fragments = fewest; fragments <= Math.min(most, least); fragments += 1 + fragments / 32) {
             for (boolean overlaps : fragments > 1 && costs.parts() > 0 ? List.of(false, true) : List.of(false)) {
                 AutomaticChoice each = costs.planned(new AutomaticChoice(1, fragments, 1, overlaps));
-                double lateness = each.lateness(costs) * (each.isLarge(costs, sliceLength) ? LARGE_GAIN : 1);
+                double lateness = each.lateness(costs)
+                        * (each.isLarge(costs, sliceLength) ? LARGE_GAIN : 1)
+                        * (keepsOverlap && !overlaps ? 2 : 1);
                 if (lateness < least && (!overlaps || costs.isPaced(each))) {
                     best = each;
                     least = lateness;

@@ -40,17 +40,6 @@ final class Chooser implements Search {
     /** but at most for this share of the run so far, because the first steps matter most, and the first estimates are the worst. */
     private static final double CHANGE_SHARE = 0.02;
 
-    /** Larger messages have failed if the run leaves them within so many measurements. Their promised gain is then doubted. */
-    private static final int FAILED_WITHIN = 8;
-
-    /** The run then returns to the choice before, if the best one's load differs from that by less than this factor. */
-    private static final double NEAR = 1.4;
-
-    private static final double DOUBT_MAX = 1;
-
-    /** With each measurement the doubt shrinks by this factor. */
-    private static final double DOUBT_FADING = 0.998;
-
     /** After so many measurements the run has chosen, even if each one has changed the choice. */
     private static final int MEASUREMENTS_MAX = 8;
 
@@ -63,20 +52,14 @@ final class Chooser implements Search {
     /** It must also have been good for so many measurements in a row, unless it is the first. */
     private static final int CALM = 5;
 
-    /** A change to larger messages at a measurement, with the {@link #loss} that it was to avoid. */
-    private record Growth(AutomaticChoice from, long measurement, double promise) {}
-
     private final int sliceLength;
     private final CostEstimate estimate;
+    private final Ceiling ceiling = new Ceiling();
     private long measurements;
     /** The seconds of this hub's measurements. */
     private double age;
     /** The share by which the present choice was worse than the best one, summed over its seconds. Good times reduce it. */
     private double regret;
-    /** Larger messages must promise more than this {@link #loss}. A link that lets bursts pass makes them look better than they are. */
-    private double doubt;
-    /** Null unless the last change was one. */
-    private Growth growth;
     /** The measurements in a row without regret. */
     private int calm;
     /** What the estimate expects of the last choice that a measurement has confirmed; null until the run has chosen. */
@@ -148,29 +131,20 @@ final class Chooser implements Search {
         measurements++;
         estimate.add(now);
         RoundCosts costs = estimate.costs();
-        AutomaticChoice best = AutomaticChoice.of(costs, sliceLength, loadMax(now));
+        ceiling.onMeasurement(now, estimate.isGuess());
+        AutomaticChoice best = AutomaticChoice.of(costs, sliceLength, loadMax(now), estimate.isGuess());
         // The first estimates are of cold code. Many planned steps would keep the rounds long, and so delay the next measurement.
         best = hasChosen() || best.bits() > 1 ? best : costs.paced(best);
         if (meets) { // A meeting lasts a whole turn of the same fragments. So only the small messages are left behind.
             return FEWER_FRAGMENTS * best.fragments() <= present.fragments() ? best.withoutOverlap() : present;
         }
-        double loss = loss(present, best, costs);
-        boolean grows = best.load() > present.load();
-        doubt *= DOUBT_FADING;
-        regret = Math.max(0, regret + seconds * (loss - (grows ? doubt : 0)));
+        regret = Math.max(0, regret + seconds * loss(present, best, costs));
         calm = regret > 0 ? 0 : Math.min(CALM, calm + 1);
         if (best.equals(present) || regret <= costOfChange(best, costs)) {
             confirm(present);
             return present;
         }
-        if (!grows && growth != null && measurements <= growth.measurement + FAILED_WITHIN) {
-            double ratio = best.load() / growth.from.load();
-            if (Math.max(ratio, 1 / ratio) < NEAR) {
-                doubt = Math.clamp(growth.promise, doubt, DOUBT_MAX);
-                best = growth.from;
-            }
-        }
-        growth = grows && hasChosen() ? new Growth(present, measurements, loss) : null;
+        ceiling.onChange(present, best);
         regret = 0;
         if (measurements >= MEASUREMENTS_MAX && !hasChosen()) {
             confirm(best);
@@ -183,7 +157,7 @@ final class Chooser implements Search {
         double seconds = Math.max(TRIAL_SECONDS, TRIAL_SHARE * estimate.costs().step());
         double ofRounds = last.choice().load() * Math.max(GROWTH_MIN, seconds / last.exchange());
         double ofLinks = seconds / estimate.assumedPerLoad();
-        return ofLinks > ofRounds ? ofLinks : ofRounds;
+        return Math.min(ceiling.load(), ofLinks > ofRounds ? ofLinks : ofRounds);
     }
 
     /** The share by which the present choice is worse than it may be; negative if it is good. */

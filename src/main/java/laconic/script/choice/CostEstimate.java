@@ -53,6 +53,8 @@ final class CostEstimate {
     /** The exchange of the smallest messages. */
     private double opening;
 
+    private boolean isGuess;
+
     CostEstimate(int sliceLength, Traffic traffic) {
         this.sliceLength = sliceLength;
         this.traffic = traffic;
@@ -74,6 +76,7 @@ final class CostEstimate {
         skew = now.skew();
         lag = now.lag() < 0 ? Math.min(lag, choice.steps() - 1) : now.lag();
         pauses.add(Timing.sum(1.0 / choice.fragments()), now.pause(), ASSUMED_PAUSE);
+        isGuess = false;
         if (choice.overlaps()) {
             addPeriod(now);
         } else {
@@ -103,7 +106,8 @@ final class CostEstimate {
         if (now.exchange() > WAITED * (costs.leastSteps(choice.steps()) * costs.step() + now.pause())) {
             exchanges.add(timing, now.exchange(), assumedFixed(now, timing));
         } else {
-            exchanges.lower(timing, now.exchange(), costs.isHeldByPause(choice) ? HIDDEN_BY_PAUSE : HIDDEN);
+            isGuess = !costs.isHeldByPause(choice);
+            exchanges.lower(timing, now.exchange(), isGuess ? HIDDEN : HIDDEN_BY_PAUSE);
         }
     }
 
@@ -118,6 +122,11 @@ final class CostEstimate {
     /** Whether more than the smallest messages have been measured. */
     boolean hasSlope() {
         return exchanges.hasSlope();
+    }
+
+    /** Whether the exchange's cost is only {@link #HIDDEN lowered}. That is a reason for larger overlapping rounds, but none to end the overlap. */
+    boolean isGuess() {
+        return isGuess;
     }
 
     /** NaN until a worker has taken a step. */

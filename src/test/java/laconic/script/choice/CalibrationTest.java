@@ -295,7 +295,7 @@ class CalibrationTest {
 
         run.train(4 * run.step);
 
-        assertThat(run.linkShare(run.oneRound())).isBetween(0.2, 1.0);
+        assertThat(run.measure(1e-9).linkShare()).isBetween(0.2, 1.0);
         assertThat(linkShareAfter(10)).isBetween(0.5, 1.0);
         assertThat(run.longestExchange).isLessThanOrEqualTo(1);
     }

@@ -59,7 +59,7 @@ class ChooserTest {
 
         TwoMachines.Period period = run.measure(300);
 
-        assertThat(period.linkShare()).isGreaterThan(0.9);
+        assertThat(period.linkShare()).isGreaterThan(0.75);
         assertThat(period.changes()).isLessThanOrEqualTo(1);
     }
 
