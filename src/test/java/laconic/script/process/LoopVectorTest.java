@@ -64,6 +64,11 @@ class LoopVectorTest {
     private int rejected;
     private int changedWhilePending;
 
+    /** Whether the rounds have no deadline, so that two of them can be in flight. */
+    private boolean overlaps;
+
+    private int earlyRounds;
+
     /** Stands in for a script and its {@link LoopModel}. It does the work of a request only when the node has waited for it. */
     private final class Loop implements Gradients {
 
@@ -87,6 +92,12 @@ class LoopVectorTest {
         public void begin(long next) {
             round = next;
             x = null;
+        }
+
+        @Override
+        public List<Span> serve(boolean thisRound, boolean nextRound) {
+            earlyRounds += thisRound ? 0 : 1;
+            return vector.serve(round, thisRound, nextRound && random.nextInt(8) > 0);
         }
 
         @Override
@@ -151,7 +162,7 @@ class LoopVectorTest {
         public void beforeAdding(int offset, StateVector z, Payload increment, double rate) {
             changedWhilePending +=
                     increment.span().isEmpty() || vector.pendingRequest().isDone() ? 0 : 1;
-            if (random.nextInt(20) == 0) { // as for a snapshot, which can follow any message
+            if (!overlaps && random.nextInt(20) == 0) { // as for a snapshot, which can follow any message
                 vector.beforeChange(offset, z, Span.all(z.length()), null);
             }
             vector.beforeAdding(offset, z, increment, rate);
@@ -192,11 +203,12 @@ class LoopVectorTest {
                 seed = %d, workers = %d, range = %d, fragments = %d, %s
                 problem { type = quadratic, dimension = %d, strong-convexity = 0.1 }, optimum = none
                 method { type = double-squeeze, step = 1, up { type = block-signs, bits = 4 }, down = ${method.up} }
-                participation { deadline = 12ms, quorum = 0.3 }, network.latency = 1ms
+                %s, network.latency = 1ms
                 faults { loss = 0.08, duplicate = 0.05, reorder = 0.1, delay = 4ms }
                 evaluate.every = 1000, stop.rounds = 240
                 """.formatted(
-                        seed, WORKERS, RANGE, plan.fragments(), slices > 1 ? "slices = " + slices : "", DIMENSION);
+                        seed, WORKERS, RANGE, plan.fragments(), slices > 1 ? "slices = " + slices : "", DIMENSION,
+                        overlaps ? "participation.quorum = 1" : "participation { deadline = 12ms, quorum = 0.3 }");
         Trial trial =
                 Trial.of(Experiment.parse(text, "test", directory, List.of())).retryingAfter(50_000_000);
         Fragments fragments = plan.fragments(DIMENSION, null);
@@ -256,6 +268,15 @@ class LoopVectorTest {
 
         assertThat(rejected).isGreaterThan(SEEDS);
         assertThat(changedWhilePending).isPositive();
+    }
+
+    @Test
+    void thatHoldsWithTwoRoundsInFlight() {
+        overlaps = true;
+        IntStream.range(0, SEEDS).forEach(this::run);
+
+        assertThat(earlyRounds).isGreaterThan(100 * SEEDS);
+        assertThat(changedWhilePending).isZero();
     }
 
     @Test
