@@ -12,8 +12,8 @@ import laconic.network.connection.Hello.Route;
 /** The bytes of a {@link Hello}. All kinds have the same fields. */
 final class HelloCodec {
 
-    /** The last byte is the version. Releases whose links do not resume have 1 and 2. */
-    private static final int GREETING = 'L' << 24 | 's' << 16 | 't' << 8 | 5;
+    /** The last byte is the version. Earlier releases have 1 to 6. */
+    private static final int GREETING = 'L' << 24 | 's' << 16 | 't' << 8 | 7;
 
     /** This version has a {@link Route}. Only runs with an election use it. */
     private static final int ROUTED_GREETING = GREETING + 1;

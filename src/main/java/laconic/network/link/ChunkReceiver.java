@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import laconic.network.connection.Connection;
 import laconic.network.frame.CompositeBuffer;
@@ -15,7 +14,7 @@ import laconic.network.socket.Lifetime;
 
 /**
  * Puts a link's {@link Chunk}s in order, and reads the large packets from them. While a packet waits for a busy receiver, no further chunk is
- * acknowledged, which stops the sender. All methods run on the link's event loop, unless they say otherwise.
+ * acknowledged, which stops the sender. All methods run on the link's event loop.
  */
 final class ChunkReceiver {
 
@@ -28,7 +27,6 @@ final class ChunkReceiver {
     private final WaitingFrames waiting;
     private final CompositeBufferReader frames = new CompositeBufferReader(FRAME_BYTES_MAX);
     private final Map<Long, ByteBuffer> arrived = new HashMap<>();
-    private final AtomicLong receivedBytes = new AtomicLong();
 
     private long wanted;
     private long acknowledged;
@@ -46,11 +44,6 @@ final class ChunkReceiver {
         waiting = new WaitingFrames(budget, () -> lifetime.execute(this::advance));
     }
 
-    /** On any thread. It includes chunks that wait for an earlier one. On a slow link a lost packet can hold these up for a second. */
-    long receivedBytes() {
-        return receivedBytes.get();
-    }
-
     /** The number of chunks that have been read, for an acknowledgement. */
     long takeCount() {
         acknowledged = wanted;
@@ -63,7 +56,6 @@ final class ChunkReceiver {
             throw new IOException("a chunk is beyond the window");
         }
         if (chunk.number() >= wanted && arrived.putIfAbsent(chunk.number(), chunk.bytes()) == null) {
-            receivedBytes.addAndGet(chunk.bytes().remaining());
             advance();
         }
     }

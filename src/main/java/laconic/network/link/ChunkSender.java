@@ -30,7 +30,7 @@ final class ChunkSender {
     private static final int KERNEL_BYTES = 1 << 19;
 
     /**
-     * On a slow link TCP would queue many seconds of a model in a router, and Akka's heartbeats behind them. So a ping follows each chunk
+     * On a very slow link TCP would queue many seconds of a model in a router, and Akka's heartbeats behind them. So a ping follows each chunk
      * on the control connection, and at most so many pings are unanswered.
      */
     private static final int PINGS_MAX = 2;
@@ -40,6 +40,7 @@ final class ChunkSender {
 
     private final Lifetime lifetime;
     private final LinkBudget budget;
+    private final LinkMeter meter;
     private final Runnable ping;
     private final IntConsumer carried;
     private final ChunkEncoder encoder;
@@ -48,8 +49,7 @@ final class ChunkSender {
     private final Deque<Chunk> unsent = new ArrayDeque<>();
     private final Deque<Chunk> unacknowledged = new ArrayDeque<>();
 
-    private volatile boolean isSlow;
-    private int connectionsMax = Integer.MAX_VALUE;
+    private int connectionsMax = 1;
     private boolean isEncoding;
     private long encoded;
 
@@ -59,9 +59,10 @@ final class ChunkSender {
     private int pings;
 
     /** @param carried is told the bytes that have left */
-    ChunkSender(Lifetime lifetime, LinkBudget budget, Runnable ping, IntConsumer carried) {
+    ChunkSender(Lifetime lifetime, LinkBudget budget, LinkMeter meter, Runnable ping, IntConsumer carried) {
         this.lifetime = lifetime;
         this.budget = budget;
+        this.meter = meter;
         this.ping = ping;
         this.carried = carried;
         encoder = new ChunkEncoder(lifetime);
@@ -71,24 +72,6 @@ final class ChunkSender {
     void send(Packet packet, Consumer<Boolean> done) {
         encoder.add(packet, done);
         lifetime.execute(this::advance);
-    }
-
-    /** On any thread. */
-    void useAtMost(int count) {
-        lifetime.execute(() -> {
-            connectionsMax = count;
-            onConnectionsChanged();
-        });
-    }
-
-    /** On any thread. From now on, the chunks are small and paced. */
-    void slowDown() {
-        isSlow = true;
-    }
-
-    /** On any thread. */
-    boolean isSlow() {
-        return isSlow;
     }
 
     void add(TcpConnection connection) {
@@ -126,7 +109,12 @@ final class ChunkSender {
             }
         }
         limit = Math.max(limit, chunks + Math.min(room, Chunk.window(budget)));
-        advance();
+        if (connectionsMax == meter.connections()) {
+            advance();
+        } else {
+            connectionsMax = meter.connections();
+            onConnectionsChanged();
+        }
     }
 
     void onPong() {
@@ -146,6 +134,7 @@ final class ChunkSender {
                 write(connection);
             }
         }
+        boolean isSlow = meter.isVerySlow();
         int ahead = isSlow ? 1 : Math.max(BATCH, inUse());
         if (!isEncoding && unsent.size() <= (isSlow ? 0 : ahead) && !connections.isEmpty() && encoder.hasMore()) {
             isEncoding = true;
@@ -157,7 +146,7 @@ final class ChunkSender {
     /** A packet goes to all connections in equal parts. With full chunks, several packets would travel side by side, and the first would be late. */
     private int chunkBytes(int packetLength, int parts) {
         int equalPart = (packetLength + PACKET_OVERHEAD) / parts + 1;
-        return isSlow ? Chunk.CONTENT_MIN : Math.min(Chunk.CONTENT_MAX, Math.max(Chunk.CONTENT_MIN, equalPart));
+        return meter.isVerySlow() ? Chunk.CONTENT_MIN : Math.clamp(equalPart, Chunk.CONTENT_MIN, Chunk.CONTENT_MAX);
     }
 
     private void onEncoded(List<Chunk> chunks) {
@@ -169,13 +158,14 @@ final class ChunkSender {
 
     private void write(TcpConnection connection) {
         List<ByteBuffer> batch = new ArrayList<>();
-        while (batch.size() < (inUse() == 1 && !isSlow ? BATCH : 1) && maySendChunk()) {
+        boolean isPaced = meter.isVerySlow();
+        while (batch.size() < (inUse() == 1 && !isPaced ? BATCH : 1) && maySendChunk()) {
             unacknowledged.add(unsent.peek());
             batch.add(unsent.remove().bytes());
         }
-        boolean isPaced = isSlow;
         pings += isPaced ? 1 : 0;
-        connection.write(batch).addListener(written -> lifetime.execute(() -> onWritten(connection, batch, isPaced)));
+        meter.write(connection, batch)
+                .addListener(written -> lifetime.execute(() -> onWritten(connection, batch, isPaced)));
     }
 
     private void onWritten(TcpConnection connection, List<ByteBuffer> batch, boolean isPaced) {

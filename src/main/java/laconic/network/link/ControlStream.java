@@ -2,6 +2,7 @@ package laconic.network.link;
 
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -9,7 +10,6 @@ import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import laconic.network.socket.Lifetime;
@@ -41,7 +41,7 @@ final class ControlStream {
     private record Outgoing(LinkMessage message, Consumer<Boolean> done) {}
 
     private final Lifetime lifetime;
-    private final BooleanSupplier isSlow;
+    private final LinkMeter meter;
     private final LongFunction<Signal.Acknowledgement> acknowledgement;
     private final BlockingQueue<Outgoing> unsent = new LinkedBlockingQueue<>(QUEUE);
     private final AtomicBoolean isFlushDue = new AtomicBoolean();
@@ -66,9 +66,9 @@ final class ControlStream {
     private int ticksSinceAcknowledgement;
 
     /** @param acknowledgement makes that signal from the number of received messages */
-    ControlStream(Lifetime lifetime, BooleanSupplier isSlow, LongFunction<Signal.Acknowledgement> acknowledgement) {
+    ControlStream(Lifetime lifetime, LinkMeter meter, LongFunction<Signal.Acknowledgement> acknowledgement) {
         this.lifetime = lifetime;
-        this.isSlow = isSlow;
+        this.meter = meter;
         this.acknowledgement = acknowledgement;
         lifetime.onEnd(this::dropUnsent);
     }
@@ -79,7 +79,7 @@ final class ControlStream {
             done.accept(false);
         } else if (lifetime.hasEnded()) {
             dropUnsent();
-        } else if (isSlow.getAsBoolean() && message instanceof Packet packet && packet.kind() == Packet.Kind.AKKA) {
+        } else if (meter.isVerySlow() && message instanceof Packet packet && packet.kind() == Packet.Kind.AKKA) {
             if (!isGathering.getAndSet(true)) {
                 lifetime.after(GATHER_MILLIS, () -> flushFor(isGathering));
             }
@@ -182,7 +182,7 @@ final class ControlStream {
         TcpConnection used = connection;
         isWriting = true;
         ticksSinceWrite = 0;
-        used.write(writer)
+        meter.write(used, List.of(ByteBuffer.wrap(TcpConnection.bytesOf(writer))))
                 .addListener(written -> lifetime.execute(() -> {
                     if (used == connection) {
                         isWriting = false;

@@ -48,6 +48,12 @@ public final class Link {
     private static final long GOODBYE_MILLIS = 1000;
     private static final long TOLD_OUTAGE_NANOS = 1_000_000_000L;
 
+    /** The seconds that are assumed between two processes of one computer. */
+    private static final double LOCAL_ROUND_TRIP = 0.001;
+
+    /** Until then a link without filler has carried little but greetings, whose lower bound would mislead. */
+    private static final long YOUNG_NANOS = 20_000_000_000L;
+
     private record Unsent(String from, String to, ByteBuffer content) {}
 
     private final String peer;
@@ -61,7 +67,12 @@ public final class Link {
     private final ChunkSender large;
     private final ChunkReceiver chunks;
     private final WaitingFrames smallFrames;
+    private final LinkMeter meter = new LinkMeter();
     private final Filler filler;
+
+    /** Completes with whether both ends run on one computer. */
+    private final CompletableFuture<Boolean> path = new CompletableFuture<>();
+
     private final Set<Unsent> unsent = ConcurrentHashMap.newKeySet();
 
     /** The control connection, and then the bulk connections. Empty during an outage. */
@@ -81,15 +92,14 @@ public final class Link {
         this.number = number;
         this.receiver = receiver;
         lifetime = new Lifetime("the link to " + peer, control.tcp().loop());
-        large = new ChunkSender(lifetime, budget, () -> signal(new Signal.Ping()), bytes -> carried.accept(bytes));
-        small = new ControlStream(lifetime, large::isSlow, this::acknowledgement);
-        chunks = new ChunkReceiver(
-                lifetime, budget, (packet, taken) -> receiver.onPacket(this, packet, taken), small::acknowledge);
+        large = new ChunkSender(
+                lifetime, budget, meter, () -> signal(new Signal.Ping()), bytes -> carried.accept(bytes));
+        small = new ControlStream(lifetime, meter, this::acknowledgement);
+        chunks = new ChunkReceiver(lifetime, budget, this::onLarge, small::acknowledge);
         smallFrames = new WaitingFrames(budget, () -> {});
-        filler = new Filler(
-                lifetime.loop(), large, chunks::receivedBytes, packet -> send(packet, sent -> {}), this::signal);
+        filler = new Filler(lifetime, meter::isSettled, packet -> send(packet, sent -> {}));
         lifetime.onEnd(() -> lifetime.loop().execute(this::closeConnections));
-        lifetime.onEnd(() -> filler.onPath(false)); // A measurement must not wait for ever.
+        lifetime.onEnd(() -> path.complete(false)); // A measurement must not wait for ever.
         lifetime.after(Presence.TICK_MILLIS, this::tick);
     }
 
@@ -106,8 +116,36 @@ public final class Link {
         return lifetime;
     }
 
-    public Filler filler() {
-        return filler;
+    public LinkMeter meter() {
+        return meter;
+    }
+
+    /**
+     * Sends {@link Filler}, once. The result completes at its end.
+     *
+     * @param mayBeLimited whether an injected fault may limit a link within one computer. Else such a link gets no filler, which would only
+     *     delay the starting scripts
+     */
+    public CompletableFuture<Void> fill(boolean mayBeLimited) {
+        return path.thenComposeAsync(
+                isWithin -> isWithin && !mayBeLimited ? CompletableFuture.completedFuture(null) : filler.run(),
+                lifetime.loop());
+    }
+
+    /** The rate at which this end sends; 0 while the link has had too little chance to show it. */
+    public LinkMeter.Rate rate() {
+        LinkMeter.Rate rate = meter.rate();
+        boolean isTried = filler.hasEnded() || rate.isFull() || System.nanoTime() - openedNanos > YOUNG_NANOS;
+        return isTried && !filler.isRunning() ? rate : new LinkMeter.Rate(0, false);
+    }
+
+    /** The seconds of the shortest round trip; infinite if unknown. */
+    public double roundTrip() {
+        return isWithinComputer() ? LOCAL_ROUND_TRIP : meter.roundTrip();
+    }
+
+    public boolean isWithinComputer() {
+        return path.getNow(false);
     }
 
     /** Whether this link existed at that moment of {@link System#nanoTime}. */
@@ -122,7 +160,7 @@ public final class Link {
 
     /** Whether a further bulk connection would be of use, beside so many. */
     boolean wantsMoreThan(int bulkConnections) {
-        return !filler.isLocal() && !large.isSlow() && bulkConnections < budget.bulkConnections();
+        return !isWithinComputer() && !meter.isVerySlow() && bulkConnections < budget.bulkConnections();
     }
 
     /**
@@ -147,11 +185,14 @@ public final class Link {
             connections.add(tcp);
             presence.onOpened();
             follow(Presence.Verdict.HEARD);
+            meter.onControlConnection();
             small.attach(tcp, codec, ends);
         });
         tcp.readMessages(PacketCodec.LENGTH_BYTES, PacketCodec.MESSAGE_MAX, bytes -> {
+            int length = PacketCodec.LENGTH_BYTES + bytes.readableBytes();
             LinkMessage message = codec.read(bytes);
             ifPresent(tcp, () -> {
+                meter.onArrival(length);
                 if (message instanceof Signal.Start start) {
                     onPath(start.ends() == ends, control.isOnLoopback());
                 }
@@ -172,12 +213,15 @@ public final class Link {
                 large.add(tcp);
             }
         });
-        BulkReader.start(
-                tcp,
-                chunk -> ifPresent(tcp, () -> {
-                    carried.accept(chunk.bytes().remaining());
-                    chunks.onChunk(chunk);
-                }));
+        BulkReader.start(tcp, chunk -> ifPresent(tcp, () -> onChunk(chunk)));
+    }
+
+    private void onChunk(Chunk chunk) throws IOException {
+        if (chunk.number() != Chunk.HEARTBEAT.number()) {
+            meter.onArrival(Chunk.HEADER + chunk.bytes().remaining());
+            carried.accept(chunk.bytes().remaining());
+            chunks.onChunk(chunk);
+        }
     }
 
     private void adopt(TcpConnection connection, Lifetime.Work adding) {
@@ -201,7 +245,7 @@ public final class Link {
 
     private void onPath(boolean isDirect, boolean isOnLoopback) {
         presence.onPath(isDirect && !dials); // A laptop that leaves its network may close its own connections.
-        filler.onPath(isDirect && isOnLoopback);
+        path.complete(isDirect && isOnLoopback);
     }
 
     private void onClosed(Throwable cause) {
@@ -223,7 +267,7 @@ public final class Link {
                 case INTERRUPTED -> "interrupted";
                 case LOST -> "lost";
             };
-            Filler.LOG.debug("the link to {} is {}", peer, state);
+            LinkMeter.LOG.debug("the link to {} is {}", peer, state);
             if (now == Presence.Verdict.HEARD && System.nanoTime() - changedNanos > TOLD_OUTAGE_NANOS) {
                 NOTICES.info("a link of this machine is back after a short outage, and has lost nothing");
             }
@@ -281,7 +325,7 @@ public final class Link {
     public void send(Packet packet, Consumer<Boolean> done) {
         boolean isLarge = packet.kind() == Packet.Kind.FILLER
                 || packet.kind() == Packet.Kind.FRAME && packet.content().length() > SMALL;
-        if (isLarge && (large.isSlow() || isInterrupted()) && packet.content().length() <= COMPARED_MAX) {
+        if (isLarge && (meter.isVerySlow() || isInterrupted()) && packet.content().length() <= COMPARED_MAX) {
             queueOnce(packet, done);
         } else if (isLarge) {
             large.send(packet, done);
@@ -310,7 +354,7 @@ public final class Link {
     }
 
     private Signal.Acknowledgement acknowledgement(long messages) {
-        return new Signal.Acknowledgement(messages, chunks.takeCount(), Chunk.window(budget));
+        return new Signal.Acknowledgement(messages, chunks.takeCount(), Chunk.window(budget), meter.takeTiming());
     }
 
     private void onMessage(LinkMessage message) throws IOException {
@@ -322,12 +366,24 @@ public final class Link {
             case Signal.Start start -> small.onStart(start);
             case Signal.Acknowledgement counts -> {
                 small.onAcknowledgement(counts.messages());
+                meter.onTiming(counts.timing());
                 large.onAcknowledgement(counts.chunks(), counts.room());
             }
             case Signal.Ping _ -> signal(new Signal.Pong());
             case Signal.Pong _ -> large.onPong();
             case Signal.FillerReceipt receipt -> filler.onReceipt(receipt);
             default -> lifetime.end("the other end has said goodbye");
+        }
+    }
+
+    /** Filler is acknowledged at once, so that the other end soon has its rate. */
+    private void onLarge(Packet packet, Runnable taken) {
+        if (packet.kind() == Packet.Kind.FILLER) {
+            signal(filler.receipt(packet.content().toBytes()));
+            small.acknowledge();
+            taken.run();
+        } else {
+            receiver.onPacket(this, packet, taken);
         }
     }
 

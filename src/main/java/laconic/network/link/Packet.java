@@ -25,10 +25,10 @@ public record Packet(Kind kind, String from, String to, CompositeBuffer content)
         DIRECTORY,
         /** A sentence for the user. */
         NOTICE,
-        /** From the server endpoint: begin to measure the links. See {@link Filler}. */
+        /** From the server endpoint: send {@link Filler}, and report the rates from now on. */
         MEASURE,
         FILLER,
-        /** To the server endpoint: a report of {@link Filler}. From the server endpoint: what {@link laconic.network.routing.LinkRates} knows. */
+        /** To the server endpoint: the rates of some {@link LinkMeter}s. From the server endpoint: what {@link laconic.network.routing.LinkRates} knows. */
         RATE,
         /** From the server endpoint: a {@link laconic.node.event.Fault} that hits the receiver now. */
         FAULT,

@@ -1,5 +1,7 @@
 package laconic.network.link;
 
+import java.util.List;
+
 /** What the two ends of a link tell each other on the control connection. */
 sealed interface Signal extends LinkMessage {
 
@@ -21,7 +23,15 @@ sealed interface Signal extends LinkMessage {
      * @param chunks how many chunks have been read
      * @param room how many chunks beyond those may be sent
      */
-    record Acknowledgement(long messages, long chunks, long room) implements Unnumbered {}
+    record Acknowledgement(long messages, long chunks, long room, Timing timing) implements Unnumbered {}
+
+    /**
+     * The part of an acknowledgement from which the other end learns its rate.
+     *
+     * @param millis when the acknowledgement was written
+     * @param arrivals since the last acknowledgement
+     */
+    record Timing(long millis, List<Arrivals.Arrival> arrivals) {}
 
     /** The sender has ended the link, so nobody needs to wait for a time-out. */
     record Goodbye() implements Unnumbered {}
@@ -33,8 +43,7 @@ sealed interface Signal extends LinkMessage {
     /**
      * A packet of filler has arrived.
      *
-     * @param sentNanos the packet's timestamp
      * @param queuedNanos how long the packet has waited in queues
      */
-    record FillerReceipt(long length, long sentNanos, long queuedNanos) implements Signal {}
+    record FillerReceipt(long length, long queuedNanos) implements Signal {}
 }

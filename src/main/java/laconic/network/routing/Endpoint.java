@@ -10,7 +10,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import laconic.compress.coding.Sha256;
 import laconic.network.ClusterException;
 import laconic.network.auth.TlsIdentity;
@@ -67,7 +66,7 @@ public abstract sealed class Endpoint implements AutoCloseable permits ServerEnd
     private final Map<String, Receiver> receivers = new ConcurrentHashMap<>();
     private final AtomicInteger ports = new AtomicInteger(new SecureRandom().nextInt(PORTS));
 
-    private volatile boolean hasLimits;
+    private final RateReporter reporter = new RateReporter(lifetime, links.values(), this::report);
 
     Endpoint(Access access) {
         this.access = access;
@@ -76,8 +75,11 @@ public abstract sealed class Endpoint implements AutoCloseable permits ServerEnd
     /** The endpoint's name, which is the host name of this process's members. */
     public abstract String name();
 
-    /** The rates that the server endpoint has measured. */
+    /** The newest rates that the server endpoint has told. */
     public abstract MeasuredLinks measuredLinks();
+
+    /** Brings this endpoint's rates to the server endpoint. */
+    abstract void report(RateReport report);
 
     abstract EndpointDirectory directory();
 
@@ -230,25 +232,14 @@ public abstract sealed class Endpoint implements AutoCloseable permits ServerEnd
             route(packet, done -> taken.run());
             return;
         }
-        if (packet.kind() == Packet.Kind.FILLER) {
-            link.filler().onFiller(packet.content().toBytes());
-        } else if (!isMembers) {
+        if (!isMembers) {
             onOwnPacket(packet);
         }
         taken.run();
     }
 
-    /** From now on links within one computer are measured, too, because any machine of the run may have an injected limit. */
-    final void expectLimits() {
-        hasLimits = true;
-    }
-
-    /** Sends filler over these links, and then reports for each how much has arrived. */
-    final CompletableFuture<Void> measure(Stream<Link> which, Consumer<byte[]> reports) {
-        return CompletableFuture.allOf(which.map(link -> link.filler()
-                        .measure(hasLimits)
-                        .thenAccept(rate -> reports.accept(LinkRates.report(link.peer(), rate))))
-                .toArray(CompletableFuture[]::new));
+    final RateReporter reporter() {
+        return reporter;
     }
 
     /** Registers a link to an endpoint, in place of any earlier link to that endpoint. */

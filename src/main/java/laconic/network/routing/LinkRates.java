@@ -1,79 +1,133 @@
 package laconic.network.routing;
 
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.function.ToDoubleFunction;
-import laconic.network.link.Filler;
+import java.util.stream.Stream;
+import laconic.network.link.LinkMeter;
+import laconic.network.link.LinkMeter.Rate;
 import laconic.node.event.MeasuredLinks;
 
-/** The server endpoint's table of the rates that the endpoints have measured with {@link Filler}, in bits a second. */
+/** The server endpoint's table of the rates that the endpoints have {@linkplain RateReporter reported}, in bits a second. */
 final class LinkRates {
 
+    private record Direction(String from, String to) {}
+
+    /** The links of one endpoint together. */
+    private record Sum(double all, double ofFull) {
+
+        static final Sum NONE = new Sum(0, 0);
+
+        Sum plus(Sum other) {
+            return new Sum(all + other.all, ofFull + other.ofFull);
+        }
+
+        /** An idle link stays a lower bound for ever, so most of the rate decides. */
+        Rate rate() {
+            return new Rate(all, 2 * ofFull > all);
+        }
+    }
+
     /** What is equal for all endpoints. */
-    private record Common(Set<String> joined, double slowest, double downlink) {}
+    private record Common(Set<String> joined, Rate slowest, double downlink) {}
 
-    /** By the sender, and then by the receiver. */
-    private final Map<String, Map<String, Double>> reported = new HashMap<>();
+    private static final Rate UNKNOWN = new Rate(Double.NaN, false);
+    private static final Comparator<Rate> BY_RATE = Comparator.comparingDouble(Rate::bitsPerSecond);
 
-    private final Map<String, Double> uplinks = new HashMap<>();
-    private final Map<String, Double> downlinks = new HashMap<>();
+    /** The log gets a line when a rate has changed by this factor. */
+    private static final double LOGGED = 1.5;
+
+    private final Map<Direction, Rate> reported = new HashMap<>();
+    private final Map<Direction, Rate> logged = new HashMap<>();
+    private final Map<String, Sum> uplinks = new HashMap<>();
+    private final Map<String, Sum> downlinks = new HashMap<>();
+    private boolean areSumsValid;
 
     /** Null after a report. It takes a pass over all pairs, and the first machine asks in every round. */
     private Common common;
 
-    /** @param from the endpoint whose filler has arrived at this rate */
-    static byte[] report(String from, double rate) {
-        byte[] name = from.getBytes(StandardCharsets.UTF_8);
-        return ByteBuffer.allocate(Double.BYTES + name.length)
-                .putDouble(rate)
-                .put(name)
-                .array();
-    }
-
-    /** @param least the rate that the link from an endpoint is known to have */
-    static byte[] raised(byte[] report, ToDoubleFunction<String> least) {
-        ByteBuffer in = ByteBuffer.wrap(report);
-        double rate = in.getDouble();
-        String from = StandardCharsets.UTF_8.decode(in).toString();
-        return report(from, Math.max(rate, least.applyAsDouble(from)));
-    }
-
-    synchronized void onReport(String endpoint, byte[] report) {
-        ByteBuffer in = ByteBuffer.wrap(report);
-        double rate = in.getDouble();
-        if (rate > 0 && Double.isFinite(rate)) {
-            String from = StandardCharsets.UTF_8.decode(in).toString();
-            Double earlier =
-                    reported.computeIfAbsent(from, absent -> new HashMap<>()).put(endpoint, rate);
-            double change = earlier == null ? rate : rate - earlier;
-            uplinks.merge(from, change, Double::sum);
-            downlinks.merge(endpoint, change, Double::sum);
-            common = null;
-            Filler.LOG.debug("the link from {} to {} {}", from, endpoint, described(rate));
+    /** A lower bound never lowers a rate. An elected leader has two links to each machine, and one of them may be idle. */
+    synchronized void onReport(String from, String to, Rate rate) {
+        Direction direction = new Direction(from, to);
+        Rate earlier = reported.getOrDefault(direction, UNKNOWN);
+        double bits = rate.bitsPerSecond();
+        if (bits > 0 && Double.isFinite(bits) && (rate.isFull() || !(bits < earlier.bitsPerSecond()))) {
+            reported.put(direction, rate);
+            onChange();
+            log(direction, rate);
         }
     }
 
-    static String described(double rate) {
-        return (rate == Filler.LOCAL_RATE ? "is on the loopback and not measured; it counts as " : "carries ")
-                + Math.round(rate / 1e3) + " kbit/s";
+    private void log(Direction direction, Rate rate) {
+        Rate last = logged.getOrDefault(direction, new Rate(0, false));
+        double factor = rate.bitsPerSecond() / last.bitsPerSecond();
+        if (Math.max(factor, 1 / factor) > LOGGED || rate.isFull() && !last.isFull()) {
+            logged.put(direction, rate);
+            LinkMeter.LOG.debug("the link from {} to {} {}", direction.from, direction.to, described(rate));
+        }
+    }
+
+    static String described(Rate rate) {
+        String verb = rate.isFull() ? "carries " : "carries at least ";
+        return (rate.equals(RateReporter.LOCAL) ? "is on the loopback and not measured; it counts as " : verb)
+                + Math.round(rate.bitsPerSecond() / 1e3) + " kbit/s";
+    }
+
+    /** For an endpoint that has left, or may have come back on another line. */
+    synchronized void forget(String endpoint) {
+        Predicate<Direction> touches = each -> each.from.equals(endpoint) || each.to.equals(endpoint);
+        reported.keySet().removeIf(touches);
+        logged.keySet().removeIf(touches);
+        onChange();
+    }
+
+    private void onChange() {
+        areSumsValid = false;
+        common = null;
+    }
+
+    private Rate sum(Map<String, Sum> sums, String endpoint) {
+        if (!areSumsValid) {
+            uplinks.clear();
+            downlinks.clear();
+            reported.forEach((direction, rate) -> {
+                Sum one = new Sum(rate.bitsPerSecond(), rate.isFull() ? rate.bitsPerSecond() : 0);
+                uplinks.merge(direction.from, one, Sum::plus);
+                downlinks.merge(direction.to, one, Sum::plus);
+            });
+            areSumsValid = true;
+        }
+        return sums.getOrDefault(endpoint, Sum.NONE).rate();
     }
 
     /** The slower direction of an endpoint's link; 0 if nothing was measured. */
     synchronized double rate(String endpoint) {
-        return Math.min(uplink(endpoint), downlink(endpoint));
+        return Math.min(uplink(endpoint).bitsPerSecond(), downlink(endpoint).bitsPerSecond());
     }
 
-    private double uplink(String endpoint) {
-        return uplinks.getOrDefault(endpoint, 0.0);
+    /** As {@link #rate}, but a direction that was never full counts as fast as the fastest link. A busy processor must not cost a machine its slice. */
+    synchronized double hopedRate(String endpoint) {
+        if (rate(endpoint) == 0) {
+            return 0;
+        }
+        double fastest =
+                uplinks.keySet().stream().mapToDouble(this::rate).max().orElseThrow();
+        return Stream.of(uplink(endpoint), downlink(endpoint))
+                .filter(Rate::isFull)
+                .mapToDouble(Rate::bitsPerSecond)
+                .reduce(fastest, Math::min);
     }
 
-    private double downlink(String endpoint) {
-        return downlinks.getOrDefault(endpoint, 0.0);
+    private Rate uplink(String endpoint) {
+        return sum(uplinks, endpoint);
+    }
+
+    private Rate downlink(String endpoint) {
+        return sum(downlinks, endpoint);
     }
 
     /**
@@ -86,26 +140,30 @@ final class LinkRates {
         if (common == null || !common.joined.equals(joined)) {
             common = common(first, Set.copyOf(joined));
         }
-        double uplink = joined.contains(endpoint) && rate(endpoint) > 0 ? uplink(endpoint) : Double.NaN;
-        return new MeasuredLinks(common.slowest, common.downlink, uplink, roundTrip);
+        Rate uplink = joined.contains(endpoint) && rate(endpoint) > 0 ? uplink(endpoint) : UNKNOWN;
+        return links(common.slowest, common.downlink, uplink, roundTrip);
+    }
+
+    private static MeasuredLinks links(Rate slowest, double downlink, Rate uplink, double roundTrip) {
+        return new MeasuredLinks(
+                slowest.bitsPerSecond(), downlink, uplink.bitsPerSecond(), roundTrip, slowest.isFull(), uplink.isFull());
     }
 
     private Common common(String first, Set<String> joined) {
         double downlink = joined.stream()
                 .filter(each -> rate(each) > 0)
-                .mapToDouble(this::downlink)
+                .mapToDouble(each -> downlink(each).bitsPerSecond())
                 .min()
                 .orElse(Double.NaN);
-        Predicate<String> counts =
-                each -> each.equals(first) || joined.contains(each) && !MeasuredLinks.isSlow(uplink(each), downlink);
-        double slowest = reported.entrySet().stream()
-                .filter(each -> counts.test(each.getKey()))
-                .flatMap(each -> each.getValue().entrySet().stream())
-                .filter(each -> each.getKey().equals(first) || joined.contains(each.getKey()))
-                .mapToDouble(Map.Entry::getValue)
-                .min()
-                .orElse(Double.NaN);
-        return new Common(joined, joined.stream().allMatch(each -> rate(each) > 0) ? slowest : Double.NaN, downlink);
+        Predicate<String> counts = each -> each.equals(first)
+                || joined.contains(each) && !MeasuredLinks.isSlow(uplink(each).bitsPerSecond(), downlink);
+        Rate slowest = reported.entrySet().stream()
+                .filter(each -> counts.test(each.getKey().from))
+                .filter(each -> each.getKey().to.equals(first) || joined.contains(each.getKey().to))
+                .map(Map.Entry::getValue)
+                .min(BY_RATE)
+                .orElse(UNKNOWN);
+        return new Common(joined, joined.stream().allMatch(each -> rate(each) > 0) ? slowest : UNKNOWN, downlink);
     }
 
     /**
@@ -114,31 +172,50 @@ final class LinkRates {
      */
     synchronized MeasuredLinks relayed(String endpoint, Set<String> joined, double roundTrip) {
         List<String> measured = joined.stream().filter(each -> rate(each) > 0).toList();
-        double answers = Math.min(
-                measured.stream().mapToDouble(this::uplink).max().orElse(Double.NaN),
-                measured.stream().mapToDouble(this::downlink).min().orElse(Double.NaN));
-        double slowest = measured.stream()
-                .mapToDouble(this::uplink)
-                .filter(uplink -> !MeasuredLinks.isSlow(uplink, answers))
-                .reduce(answers, Math::min);
-        return new MeasuredLinks(
-                measured.size() == joined.size() ? slowest / Math.max(1, joined.size() - 1) : Double.NaN,
-                answers,
-                measured.contains(endpoint) ? uplink(endpoint) : Double.NaN,
+        Rate answers = slower(
+                measured.stream().map(this::uplink).max(BY_RATE).orElse(UNKNOWN),
+                measured.stream().map(this::downlink).min(BY_RATE).orElse(UNKNOWN));
+        Rate slowest = measured.stream()
+                .map(this::uplink)
+                .filter(uplink -> !MeasuredLinks.isSlow(uplink.bitsPerSecond(), answers.bitsPerSecond()))
+                .reduce(answers, LinkRates::slower);
+        Rate share = new Rate(slowest.bitsPerSecond() / Math.max(1, joined.size() - 1), slowest.isFull());
+        return links(
+                measured.size() == joined.size() ? share : UNKNOWN,
+                answers.bitsPerSecond(),
+                measured.contains(endpoint) ? uplink(endpoint) : UNKNOWN,
                 2 * roundTrip);
     }
 
+    private static Rate slower(Rate one, Rate other) {
+        return BY_RATE.compare(one, other) <= 0 ? one : other;
+    }
+
+    /** @param told null for nothing */
+    static boolean isNews(MeasuredLinks links, MeasuredLinks told) {
+        return told == null
+                || links.isSlowestFull() != told.isSlowestFull()
+                || links.isUplinkFull() != told.isUplinkFull()
+                || RateReport.differ(links.slowest(), told.slowest())
+                || RateReport.differ(links.downlink(), told.downlink())
+                || RateReport.differ(links.uplink(), told.uplink())
+                || RateReport.differ(links.roundTrip(), told.roundTrip());
+    }
+
     static byte[] bytes(MeasuredLinks links) {
-        return ByteBuffer.allocate(4 * Double.BYTES)
+        return ByteBuffer.allocate(4 * Double.BYTES + 2)
                 .putDouble(links.slowest())
                 .putDouble(links.downlink())
                 .putDouble(links.uplink())
                 .putDouble(links.roundTrip())
+                .put((byte) (links.isSlowestFull() ? 1 : 0))
+                .put((byte) (links.isUplinkFull() ? 1 : 0))
                 .array();
     }
 
     static MeasuredLinks read(byte[] bytes) {
         ByteBuffer in = ByteBuffer.wrap(bytes);
-        return new MeasuredLinks(in.getDouble(), in.getDouble(), in.getDouble(), in.getDouble());
+        return new MeasuredLinks(
+                in.getDouble(), in.getDouble(), in.getDouble(), in.getDouble(), in.get() != 0, in.get() != 0);
     }
 }

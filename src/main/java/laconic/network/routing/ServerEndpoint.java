@@ -2,6 +2,7 @@ package laconic.network.routing;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
@@ -27,7 +28,6 @@ import laconic.network.connection.Connection;
 import laconic.network.connection.Connection.Welcome;
 import laconic.network.connection.Hello;
 import laconic.network.connection.Listener;
-import laconic.network.link.Filler;
 import laconic.network.link.Link;
 import laconic.network.link.Packet;
 import laconic.network.socket.Bandwidth;
@@ -48,13 +48,13 @@ public final class ServerEndpoint extends Endpoint {
     private static final long POLL_MILLIS = 50;
     private static final long PUBLICATION_MILLIS = 100;
 
+    /** The least time between two publications of rates. */
+    private static final long PUBLICATION_PAUSE_MILLIS = 1000;
+
     /** How long the other endpoints get to leave the cluster, for which they need the relay. */
     private static final long LINGER_SECONDS = 5;
 
-    /** The share of a link's bandwidth that filler reaches on an idle computer. The rest is headers and receipts. */
-    private static final double PAYLOAD_SHARE = 0.9;
-
-    /** The content of a {@code MEASURE} packet that means one link. Any other content names an endpoint to leave out. */
+    /** The content of a {@code MEASURE} packet that means one link. Any other content names an endpoint whose links get no filler. */
     static final byte[] ONLY_TO_FIRST = {1};
 
     private final String terms;
@@ -83,6 +83,11 @@ public final class ServerEndpoint extends Endpoint {
     private CompletableFuture<Void> measurement;
 
     private final LinkRates rates = new LinkRates();
+
+    /** What each link's other end knows. */
+    private final Map<Link, MeasuredLinks> published = new HashMap<>();
+
+    private volatile long publishedNanos = System.nanoTime();
 
     /** With open ports each pair of endpoints reports. So the reports of a moment share one publication. */
     private final AtomicBoolean isPublicationDue = new AtomicBoolean();
@@ -132,9 +137,9 @@ public final class ServerEndpoint extends Endpoint {
         publish();
     }
 
-    /** The connected endpoints keep the rates of an earlier server. A measurement beside their rounds would be wrong, and would delay those. */
+    /** The connected endpoints keep the rates of an earlier server. Filler would delay their rounds, which show the rates, too. */
     public synchronized void measureOnlyNewcomers() {
-        measurement = CompletableFuture.completedFuture(null);
+        measurement = reporter().measure(Stream.empty());
     }
 
     private List<Link> linksToOthers() {
@@ -201,7 +206,7 @@ public final class ServerEndpoint extends Endpoint {
      */
     public synchronized void limit(Map<String, Bandwidth> byEndpoint) {
         limits = Map.copyOf(byEndpoint);
-        expectLimits();
+        reporter().expectLimits();
         links().values().forEach(this::sendLimit);
         if (!hasElection()) { // An elected leader's machine follows the packet to its worker endpoint.
             throttle().limit(limits.getOrDefault(name(), Bandwidth.UNLIMITED));
@@ -222,30 +227,6 @@ public final class ServerEndpoint extends Endpoint {
                 .reduce(Bandwidth::max)
                 .orElse(Bandwidth.UNLIMITED);
         return limits.getOrDefault(endpoint, vacant);
-    }
-
-    /**
-     * The rate that the injected limits leave to a link within this computer while all links are busy; 0 for any other link. On a busy
-     * computer the filler measures less, because it waits for the processor.
-     */
-    private double injectedRate(String from, String to) {
-        if (limits.isEmpty() || !isWithinComputer(from) || !isWithinComputer(to)) {
-            return 0;
-        }
-        double share = Math.min(limitOf(from).out() / linksOf(from), limitOf(to).in() / linksOf(to));
-        return Math.min(Filler.LOCAL_RATE, PAYLOAD_SHARE * share);
-    }
-
-    private boolean isWithinComputer(String endpoint) {
-        Link link = links().get(endpoint);
-        return endpoint.equals(name()) || link != null && link.filler().isWithinComputer();
-    }
-
-    /** At most so many links share an endpoint's bandwidth. */
-    private int linksOf(String endpoint) {
-        return endpoint.equals(name()) || !ports.isEmpty()
-                ? Math.max(1, linksToOthers().size())
-                : 1;
     }
 
     /**
@@ -306,6 +287,7 @@ public final class ServerEndpoint extends Endpoint {
     @Override
     synchronized Welcome onLinkAccepted(Link link, Connection control, Hello.Link hello) {
         hello.pass().provenName().ifPresent(name -> tokens.put(link.peer(), name));
+        rates.forget(link.peer());
         locate(link, control, hello);
         if (!limits.isEmpty()) {
             sendLimit(link);
@@ -316,6 +298,9 @@ public final class ServerEndpoint extends Endpoint {
                 .thenAccept(reason -> lifetime().execute(() -> {
                     LOG.debug("the link to {} has ended: {}", link.peer(), reason);
                     links().remove(link.peer(), link);
+                    if (!links().containsKey(link.peer())) {
+                        rates.forget(link.peer());
+                    }
                     publish();
                 }));
         return new Welcome(link.peer(), terms);
@@ -365,15 +350,30 @@ public final class ServerEndpoint extends Endpoint {
     @Override
     void onOwnPacket(Packet packet) {
         if (packet.kind() == Packet.Kind.RATE) {
-            onReport(packet.from(), packet.content().toBytes());
+            try {
+                onReport(packet.from(), RateReport.read(packet.content().toBytes()));
+            } catch (IOException e) {
+                Failures.log("a report of " + packet.from() + " on its links is damaged", e);
+            }
         }
     }
 
-    private void onReport(String endpoint, byte[] report) {
-        rates.onReport(endpoint, LinkRates.raised(report, from -> injectedRate(from, endpoint)));
+    @Override
+    void report(RateReport report) {
+        onReport(name(), report);
+    }
+
+    private void onReport(String endpoint, RateReport report) {
+        report.byReceiver().forEach((receiver, rate) -> {
+            if (!measuredAs(endpoint).equals(measuredAs(receiver))) {
+                rates.onReport(measuredAs(endpoint), measuredAs(receiver), rate);
+            }
+        });
         if (!isPublicationDue.getAndSet(true)) {
-            lifetime().after(PUBLICATION_MILLIS, () -> {
+            long pause = PUBLICATION_PAUSE_MILLIS - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - publishedNanos);
+            lifetime().after(Math.max(PUBLICATION_MILLIS, pause), () -> {
                 isPublicationDue.set(false);
+                publishedNanos = System.nanoTime();
                 publishRates();
             });
         }
@@ -382,23 +382,29 @@ public final class ServerEndpoint extends Endpoint {
     /** A new leader does not replace what an endpoint knows by unknown rates. */
     private synchronized void publishRates() {
         boolean tellsAll = !hasElection() || measuredLinks().slowest() > 0;
-        links().values().stream()
-                .filter(link -> tellsAll || rates.rate(link.peer()) > 0)
-                .forEach(link -> send(link, Packet.Kind.RATE, LinkRates.bytes(measuredLinks(measuredAs(link.peer())))));
+        published.keySet().removeIf(link -> link.lifetime().hasEnded());
+        for (Link link : links().values()) {
+            MeasuredLinks known = measuredLinks(measuredAs(link.peer()));
+            if ((tellsAll || rates.rate(link.peer()) > 0) && LinkRates.isNews(known, published.get(link))) {
+                published.put(link, known);
+                send(link, Packet.Kind.RATE, LinkRates.bytes(known));
+            }
+        }
     }
 
     /**
-     * Measures the links to the endpoints that have joined, once and at the same time. The result completes when their reports are here. From
-     * now on, each new link is measured when it is opened.
+     * Fills the links to the endpoints that have joined, once and at the same time. The result completes when their first rates are here. From
+     * now on all endpoints report their rates, and each new link is filled when it is opened.
      */
     public synchronized CompletableFuture<Void> measureLinks() {
         if (measurement == null) {
             byte[] leftOut =
                     endpoints().stream().filter(isBeside).findFirst().orElse("").getBytes(StandardCharsets.UTF_8);
-            linksToOthers().forEach(link -> send(link, Packet.Kind.MEASURE, leftOut));
+            sendAll(Packet.Kind.MEASURE, leftOut);
             measurement = linksToOthers().isEmpty()
                     ? CompletableFuture.completedFuture(null)
-                    : measure(linksToOthers().stream(), report -> onReport(name(), report))
+                    : reporter()
+                            .measure(linksToOthers().stream())
                             .thenCompose(measured -> awaitReports(0))
                             .thenRun(this::publishRates);
         }
@@ -418,11 +424,13 @@ public final class ServerEndpoint extends Endpoint {
                 .thenCompose(this::awaitReports);
     }
 
-    /** Measures only the endpoint's link to this endpoint, because the other endpoints do not take part. */
+    /** Fills only the endpoint's link to this endpoint, because the other endpoints do not take part. */
     private synchronized void measureNewcomer(Link link) {
-        if (measurement != null && !isBeside.test(link.peer())) {
+        if (measurement != null && isBeside.test(link.peer())) {
+            send(link, Packet.Kind.MEASURE, link.peer().getBytes(StandardCharsets.UTF_8));
+        } else if (measurement != null) {
             send(link, Packet.Kind.MEASURE, ONLY_TO_FIRST);
-            measure(Stream.of(link), report -> onReport(name(), report));
+            reporter().measure(Stream.of(link));
         }
     }
 
@@ -433,7 +441,7 @@ public final class ServerEndpoint extends Endpoint {
 
     private MeasuredLinks measuredLinks(String endpoint) {
         double roundTrip = linksToOthers().stream()
-                .mapToDouble(link -> link.filler().roundTrip())
+                .mapToDouble(Link::roundTrip)
                 .max()
                 .orElse(Double.POSITIVE_INFINITY);
         Set<String> joined = linksToOthers().stream().map(Link::peer).collect(Collectors.toSet());
@@ -461,7 +469,7 @@ public final class ServerEndpoint extends Endpoint {
                                 || endpoint.equals(name())
                                 || known.containsKey(endpoint)
                                         && !known.get(endpoint).join().isEmpty()
-                        ? rates.rate(endpoint)
+                        ? rates.hopedRate(endpoint)
                         : 0)
                 .toList();
     }

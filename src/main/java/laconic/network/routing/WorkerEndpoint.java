@@ -254,7 +254,10 @@ public final class WorkerEndpoint extends Endpoint {
 
     private void start(Link link) {
         add(link);
-        link.filler().assume(measured.uplink());
+        link.meter().assume(measured.uplink());
+        if (link.peer().equals(serverName())) {
+            reporter().repeatAll();
+        }
     }
 
     /** Keeps a link to another worker endpoint, for as long as the directory says that this endpoint dials it. */
@@ -322,7 +325,7 @@ public final class WorkerEndpoint extends Endpoint {
 
     @Override
     Welcome onLinkAccepted(Link link, Connection control, Hello.Link hello) {
-        link.filler().assume(measured.uplink());
+        link.meter().assume(measured.uplink());
         return new Welcome(link.peer(), "");
     }
 
@@ -338,10 +341,7 @@ public final class WorkerEndpoint extends Endpoint {
             case TAKEOVER -> survivors.set(directory.endpoints().keySet());
             case REMOVED -> removed.add(new String(packet.content().toBytes(), StandardCharsets.UTF_8));
             case END -> end.completeAsync(() -> null, EventLoops.BLOCKING); // A dismissed member writes a checkpoint.
-            case RATE -> {
-                measured = LinkRates.read(packet.content().toBytes());
-                links().values().forEach(link -> link.filler().assume(measured.uplink()));
-            }
+            case RATE -> measured = LinkRates.read(packet.content().toBytes());
             case FAULT ->
                 decoded(Fault.class, packet).ifPresent(fault -> EventLoops.BLOCKING.execute(() -> suffer(fault)));
             case LIMIT -> decoded(Bandwidth.class, packet).ifPresent(this::limit);
@@ -353,10 +353,13 @@ public final class WorkerEndpoint extends Endpoint {
         String leftOut = new String(request, StandardCharsets.UTF_8);
         Predicate<String> isMeant = Arrays.equals(request, ServerEndpoint.ONLY_TO_FIRST)
                 ? serverName()::equals
-                : peer -> !peer.equals(leftOut);
-        measure(
-                links().values().stream().filter(link -> isMeant.test(link.peer())),
-                report -> route(new Packet(Packet.Kind.RATE, name(), serverName(), report), sent -> {}));
+                : peer -> !peer.equals(leftOut) && !name().equals(leftOut);
+        reporter().measure(links().values().stream().filter(link -> isMeant.test(link.peer())));
+    }
+
+    @Override
+    void report(RateReport report) {
+        route(new Packet(Packet.Kind.RATE, name(), serverName(), report.bytes()), sent -> {});
     }
 
     /** Once after each takeover: the endpoints that have reached the new leader. */
@@ -389,7 +392,7 @@ public final class WorkerEndpoint extends Endpoint {
     }
 
     private void limit(Bandwidth bandwidth) {
-        expectLimits();
+        reporter().expectLimits();
         throttle().limit(bandwidth);
     }
 

@@ -69,6 +69,10 @@ public final class EventLoops {
         return LOOPS.next();
     }
 
+    static Iterable<EventExecutor> all() {
+        return LOOPS;
+    }
+
     /** One thread, which encodes large frames beside the event loops. A frame's bytes may come from a disk. */
     public static Executor nextEncoder() {
         return ENCODERS.next();

@@ -100,7 +100,16 @@ public sealed interface RunEvent
 
     /** A line for the terminal and the log. */
     sealed interface News extends RunEvent
-            permits Remark, LossRise, Chosen, PaceSetter, Limit, SlowUplink, Devices, Fault, Fault.Healed {}
+            permits Remark,
+                    LossRise,
+                    Chosen,
+                    PaceSetter,
+                    Limit,
+                    SlowUplink,
+                    RecoveredUplink,
+                    Devices,
+                    Fault,
+                    Fault.Healed {}
 
     /** A sentence on a worker's script, such as the step at which it goes on. */
     record Remark(String text) implements News {}
@@ -148,6 +157,16 @@ public sealed interface RunEvent
             String words = "Worker %d has a slow uplink: %.3g Mbit/s, where the slowest downlink has %.3g."
                     + " It gets every answer, and sends only as much as its link allows.";
             return String.format(Locale.ROOT, words, worker, rates.uplink / 1e6, rates.downlink / 1e6);
+        }
+    }
+
+    /** Ends a {@link SlowUplink}. The rate is in bits a second. */
+    record RecoveredUplink(int worker, double uplink) implements News {
+        @Override
+        public String text() {
+            String words = "The uplink of worker %d is no longer slow: it carries at least %.3g Mbit/s."
+                    + " The worker sends as much as the others again.";
+            return String.format(Locale.ROOT, words, worker, uplink / 1e6);
         }
     }
 

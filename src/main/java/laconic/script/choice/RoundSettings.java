@@ -40,6 +40,6 @@ public interface RoundSettings {
         return 0;
     }
 
-    /** Gives the links' rates, as measured when the machines joined. Call it before the first round. */
+    /** Gives the links' newest rates. Call it before the first round. */
     default void expectLinks(Supplier<MeasuredLinks> links) {}
 }

@@ -7,6 +7,8 @@ import laconic.node.event.RunEvent;
 /**
  * Decides over how many turns a machine spreads its uplinks, so that a slow uplink does not set everybody's turn. Each machine decides for
  * itself, because a message names its coordinates. What a worker has not sent stays in its model.
+ *
+ * <p>The schedule follows the link in both directions. A small uplink still leaves in one burst, which shows a line that has recovered.
  */
 final class UplinkSchedule {
 
@@ -31,6 +33,14 @@ final class UplinkSchedule {
     /** TCP's acknowledgements alone need about this fraction of a downlink's rate, so an even slower uplink was measured wrongly. */
     private static final int TURNS_MAX = 32;
 
+    /** An uplink may always take so many seconds. A shorter burst would not show that the line has become faster. */
+    private static final double SECONDS_MIN = 0.06;
+
+    /** A slow uplink that is full stays slow until the downlink is at most this many times as fast. So a close call does not flicker. */
+    private static final double RECOVERED = 1.5;
+
+    private static final int NOBODY = -1;
+
     private final int dimension;
     private final UplinkFactors factors;
     /** The turns by their first round. */
@@ -40,7 +50,10 @@ final class UplinkSchedule {
     private MeasuredLinks links = MeasuredLinks.UNKNOWN;
     private double step = Double.NaN;
     private int steplessRounds;
-    private boolean isTold;
+    private boolean isSlow;
+
+    /** The worker that the user knows to be slow. */
+    private int told = NOBODY;
 
     UplinkSchedule(int dimension, UplinkFactors factors) {
         this.factors = factors;
@@ -62,7 +75,7 @@ final class UplinkSchedule {
      * @param senders the workers of this machine
      */
     void plan(long from, AutomaticChoice choice, MeasuredLinks measured, int senders) {
-        links = measured;
+        follow(measured);
         int needed = needed(choice, Math.max(1, senders));
         if (!choice.equals(planned) || isUnlike(needed, latest())) {
             // A loop begins its turn again only if the number of its rounds changes.
@@ -78,14 +91,25 @@ final class UplinkSchedule {
         }
     }
 
+    /** Only a full link becomes slow. While the rates are unknown, as after an outage, the last ones hold. */
+    private void follow(MeasuredLinks measured) {
+        if (measured.uplink() > 0 && measured.downlink() > 0) {
+            links = measured;
+            boolean staysSlow = links.isUplinkFull()
+                    ? RECOVERED * links.uplink() < links.downlink()
+                    : MeasuredLinks.isSlow(links.uplink(), links.downlink());
+            isSlow = isSlow ? staysSlow : links.hasSlowUplink();
+        }
+    }
+
     private int needed(AutomaticChoice choice, int senders) {
-        if (!links.hasSlowUplink() || choice.bits() > 1 && Double.isNaN(step)) {
+        if (!isSlow || choice.bits() > 1 && Double.isNaN(step)) {
             return 1;
         }
         double bits = choice.load() * dimension;
         double harmless =
                 Double.isNaN(step) ? 0 : (choice.bits() > 1 ? TOO_SLOW_SHARE : HARMLESS_SHARE) * choice.steps() * step;
-        double allowed = Math.max(harmless, DOWNLINK_SHARE * bits / links.downlink())
+        double allowed = Math.max(Math.max(SECONDS_MIN, harmless), DOWNLINK_SHARE * bits / links.downlink())
                 * (steplessRounds >= ROUNDS_OF_MEETING ? IN_MEETING : 1);
         int turns = (int) Math.min(TURNS_MAX, Math.ceil(senders * bits / links.uplink() / allowed));
         // The factors do not shrink in proportion to the uplink.
@@ -105,12 +129,17 @@ final class UplinkSchedule {
         return Math.max(one, other) > UNLIKE * Math.min(one, other);
     }
 
-    /** News for the user when the machine first holds back a part of its steps' progress; else null. */
+    /** News for the user when the machine begins to hold back a part of its steps' progress, and when its uplink has recovered; else null. */
     RunEvent takeNews(int worker) {
-        if (isTold || latest() == 1 || Double.isNaN(step)) {
-            return null;
+        if (told == NOBODY && isSlow && latest() > 1 && !Double.isNaN(step)) {
+            told = worker;
+            return RunEvent.SlowUplink.of(worker, links);
         }
-        isTold = true;
-        return RunEvent.SlowUplink.of(worker, links);
+        if (told != NOBODY && !isSlow) {
+            RunEvent news = new RunEvent.RecoveredUplink(told, links.uplink());
+            told = NOBODY;
+            return news;
+        }
+        return null;
     }
 }

@@ -22,11 +22,11 @@ class HelloCodecTest {
 
     @Test
     void greetingsHaveTheirDocumentedBytes() throws IOException {
-        assertBytes(new Hello.Link(PASS, Purpose.BULK, "a", 7, 9, null), "4c737405", "000161 01 0000000000000007 0009");
-        assertBytes(new Hello.Election(PASS, "a", 7, "b", 2), "4c737406", "000161 03 0000000000000007 0000 000162 02");
+        assertBytes(new Hello.Link(PASS, Purpose.BULK, "a", 7, 9, null), "4c737407", "000161 01 0000000000000007 0009");
+        assertBytes(new Hello.Election(PASS, "a", 7, "b", 2), "4c737408", "000161 03 0000000000000007 0000 000162 02");
         assertBytes(
                 new Hello.Call(PASS, Purpose.STOP, new Hello.Route("b", -1)),
-                "4c737406",
+                "4c737408",
                 "0000 05 0000000000000000 0000 000162 ff");
     }
 

@@ -16,9 +16,10 @@ public final class LinkBytes {
         PacketCodec codec = new PacketCodec();
         return TcpConnection.bytesOf(out -> {
             codec.write(new Signal.Start(0, 1), out);
-            codec.write(new Signal.Acknowledgement(0, 0, 32), out);
+            Signal.Timing timing = new Signal.Timing(5, List.of(new Arrivals.Arrival(1, 4, 0)));
+            codec.write(new Signal.Acknowledgement(0, 0, 32, timing), out);
             codec.write(new Packet(Packet.Kind.FRAME, "a", to, new byte[1100]), out);
-            codec.write(new Signal.FillerReceipt(1, 2, 3), out);
+            codec.write(new Signal.FillerReceipt(1, 2), out);
         });
     }
 

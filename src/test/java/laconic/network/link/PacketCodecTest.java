@@ -56,13 +56,14 @@ class PacketCodecTest {
 
     @Test
     void allSignalsArrive() throws IOException {
+        List<Arrivals.Arrival> arrivals = List.of(new Arrivals.Arrival(7, -30, 2), new Arrivals.Arrival(90, -12, 5));
         for (Signal each : List.of(
                 new Signal.Start(1, -2),
-                new Signal.Acknowledgement(3, 4, 5),
+                new Signal.Acknowledgement(3, 4, 5, new Signal.Timing(-9, arrivals)),
                 new Signal.Goodbye(),
                 new Signal.Ping(),
                 new Signal.Pong(),
-                new Signal.FillerReceipt(6, 7, 8))) {
+                new Signal.FillerReceipt(6, 7))) {
             assertThat(read(receiver, written(sender, each))).isEqualTo(each);
         }
     }

@@ -29,7 +29,6 @@ import laconic.network.auth.Token;
 import laconic.network.connection.Access;
 import laconic.network.connection.Dialer;
 import laconic.network.frame.CompositeBuffer;
-import laconic.network.link.Filler;
 import laconic.network.link.Link;
 import laconic.network.link.Packet;
 import laconic.network.link.WaitingFrames;
@@ -131,7 +130,7 @@ class EndpointTest {
     @Test
     void aSlowLinkDropsARetryOnlyWhileItsFrameHasNotLeft() throws Exception {
         WorkerEndpoint endpoint = join();
-        endpoint.links().get(first.name()).filler().assume(100_000);
+        endpoint.links().get(first.name()).meter().assume(100_000);
         Inbox inbox = Inbox.of(first);
         CompletableFuture<Void> free = new CompletableFuture<>();
         endpoint.sendFrame(first.name() + ":7", "node", CompositeBuffer.of(random(20_000)), sent -> free.join());
@@ -151,7 +150,7 @@ class EndpointTest {
     @Test
     void aSlowLinkDeliversAPacketOfAkkaThatNoOtherFollows() throws Exception {
         WorkerEndpoint endpoint = join();
-        endpoint.links().get(first.name()).filler().assume(100_000);
+        endpoint.links().get(first.name()).meter().assume(100_000);
         Inbox inbox = Inbox.of(first);
 
         endpoint.sendAkka(first.name() + ":7", random(30));
@@ -250,8 +249,8 @@ class EndpointTest {
 
         await().atMost(TIMEOUT).until(() -> local.measuredLinks().uplink() > 0);
         await().atMost(TIMEOUT).until(() -> tunnelled.measuredLinks().uplink() > 0);
-        assertThat(local.measuredLinks().uplink()).isEqualTo(Filler.LOCAL_RATE);
-        assertThat(tunnelled.measuredLinks().uplink()).isNotEqualTo(Filler.LOCAL_RATE);
+        assertThat(local.measuredLinks().uplink()).isEqualTo(RateReporter.LOCAL.bitsPerSecond());
+        assertThat(tunnelled.measuredLinks().uplink()).isNotEqualTo(RateReporter.LOCAL.bitsPerSecond());
     }
 
     @Test

@@ -3,7 +3,8 @@ package laconic.network.routing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Set;
-import laconic.network.link.Filler;
+import java.util.stream.Stream;
+import laconic.network.link.LinkMeter.Rate;
 import laconic.node.event.MeasuredLinks;
 import org.junit.jupiter.api.Test;
 
@@ -13,8 +14,8 @@ class LinkRatesTest {
     private final LinkRates rates = new LinkRates();
 
     private void link(String endpoint, double up, double down) {
-        rates.onReport("first", LinkRates.report(endpoint, up));
-        rates.onReport(endpoint, LinkRates.report("first", down));
+        rates.onReport(endpoint, "first", new Rate(up, true));
+        rates.onReport("first", endpoint, new Rate(down, true));
     }
 
     private MeasuredLinks of(String endpoint, String... joined) {
@@ -23,8 +24,9 @@ class LinkRatesTest {
 
     @Test
     void theLogTellsAnAssumedRateFromAMeasuredOne() {
-        assertThat(LinkRates.described(2e6)).isEqualTo("carries 2000 kbit/s");
-        assertThat(LinkRates.described(Filler.LOCAL_RATE)).contains("not measured");
+        assertThat(LinkRates.described(new Rate(2e6, true))).isEqualTo("carries 2000 kbit/s");
+        assertThat(LinkRates.described(new Rate(2e6, false))).isEqualTo("carries at least 2000 kbit/s");
+        assertThat(LinkRates.described(RateReporter.LOCAL)).contains("not measured");
     }
 
     @Test
@@ -36,6 +38,40 @@ class LinkRatesTest {
         assertThat(of("home", "office", "home").hasSlowUplink()).isTrue();
         assertThat(of("office", "office", "home").hasSlowUplink()).isFalse();
         assertThat(of("first", "office", "home").hasSlowUplink()).isFalse();
+    }
+
+    @Test
+    void aLowerBoundMakesNoUplinkSlowAndLowersNoRate() {
+        rates.onReport("busy", "first", new Rate(12, false));
+        rates.onReport("first", "busy", new Rate(25, false));
+        assertThat(of("busy", "busy")).isEqualTo(new MeasuredLinks(25, 25, 12, 0.02, false, false));
+        assertThat(of("busy", "busy").hasSlowUplink()).isFalse();
+
+        link("busy", 90, 95);
+        rates.onReport("busy", "first", new Rate(1, false));
+
+        assertThat(of("busy", "busy")).isEqualTo(new MeasuredLinks(90, 95, 90, 0.02, true, true));
+    }
+
+    @Test
+    void onlyAFullLinkGetsASmallerSlice() {
+        link("office", 90, 95);
+        link("home", 4, 50);
+        rates.onReport("busy", "first", new Rate(2, false));
+        rates.onReport("first", "busy", new Rate(5, false));
+
+        assertThat(Stream.of("first", "office", "home", "busy", "absent").map(rates::hopedRate))
+                .containsExactly(96.0, 90.0, 4.0, 96.0, 0.0);
+    }
+
+    @Test
+    void aForgottenEndpointLeavesTheSums() {
+        link("office", 15, 20);
+        rates.onReport("office", "home", new Rate(4, true));
+
+        rates.forget("home");
+
+        assertThat(of("office", "office").uplink()).isEqualTo(15);
     }
 
     @Test
@@ -63,7 +99,7 @@ class LinkRatesTest {
     @Test
     void aNewReportReplacesTheEarlierOneInTheSums() {
         link("office", 15, 20);
-        rates.onReport("home", LinkRates.report("office", 4));
+        rates.onReport("office", "home", new Rate(4, true));
         assertThat(of("office", "office")).isEqualTo(new MeasuredLinks(15, 20, 19, 0.02));
 
         link("office", 30, 25);

@@ -120,16 +120,29 @@ class OutageTest {
     }
 
     @Test
-    void aLimitedLinkIsMeasuredWithItsRateInEachDirection() throws Exception {
+    void aLimitedLinkIsMeasuredAndThenFollowedInEachDirection() throws Exception {
         WorkerEndpoint worker = join("127.0.0.1:" + first.port(), null);
-
+        Inbox atFirst = Inbox.of(first);
+        Inbox atWorker = Inbox.of(worker);
         first.limit(Map.of(worker.name(), new Bandwidth(1e6, 4e6)));
         first.measureLinks().join();
+        assertThat(first.measuredLinks().slowest()).isPositive();
 
-        // A busy computer does not lower the rates. The upper margin is for the packets that pass together.
-        MeasuredLinks measured = await().atMost(TIMEOUT).until(worker::measuredLinks, rates -> rates.uplink() > 0);
-        assertThat(measured.uplink()).isBetween(0.89e6, 1.2e6);
-        assertThat(measured.downlink()).isBetween(3.5e6, 4.8e6);
+        for (Bandwidth limit : List.of(new Bandwidth(1e6, 4e6), new Bandwidth(4e6, 1e6))) {
+            first.limit(Map.of(worker.name(), limit));
+            await().atMost(TIMEOUT).untilAsserted(() -> {
+                send(worker, first, random((int) (limit.out() / Byte.SIZE)));
+                send(first, worker, random((int) (limit.in() / Byte.SIZE)));
+                atFirst.next().taken().run();
+                atWorker.next().taken().run();
+
+                // The upper margin is for the packets that pass together.
+                MeasuredLinks measured = worker.measuredLinks();
+                assertThat(measured.uplink() / limit.out()).isBetween(0.8, 1.2);
+                assertThat(measured.downlink() / limit.in()).isBetween(0.8, 1.2);
+                assertThat(measured.hasSlowUplink()).isEqualTo(limit.out() < limit.in());
+            });
+        }
     }
 
     @Test
