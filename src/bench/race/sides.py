@@ -7,6 +7,7 @@ evaluations.
 from __future__ import annotations
 
 import json
+import os
 import pathlib
 import shlex
 import shutil
@@ -23,10 +24,7 @@ from race.settings import HOSTS, Setting
 HERE = pathlib.Path(__file__).resolve().parent
 SERVER = "10.99.0.11:2900"
 # A member computes with one thread, as each process of PyTorch does: all hosts share the machine's cores.
-JAVA = (
-    "-Xms1500m -Xmx1500m -Xmn1g -XX:+UseSerialGC -Djava.util.concurrent.ForkJoinPool.common.parallelism=0"
-    " -Djava.io.tmpdir=/dev/shm"
-)
+JAVA = f"-Xms1500m -Xmx1500m -Xmn1g -XX:+UseSerialGC -Dlaconic.script-cores={os.cpu_count()} -Djava.io.tmpdir=/dev/shm"
 ROUNDED = "{ type = exponential-rounding, unbiased = false }"
 PATIENCE = 900  # seconds of a run
 

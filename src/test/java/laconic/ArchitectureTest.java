@@ -272,11 +272,14 @@ class ArchitectureTest {
         onlyIn(List.of("method.topology", "objective", "experiment"), "org.ojalgo..");
     }
 
+    /** Only the threads of the passes are there, on which no result depends. */
     @Test
     void coreAndSimulatorHaveNoThreadsClocksFilesSocketsOrLogs() {
         noClasses()
                 .that()
                 .resideInAnyPackage(DETERMINISTIC)
+                .and()
+                .haveNameNotMatching("laconic\\.math\\.PassThreads(\\$.*)?")
                 .should()
                 .dependOnClassesThat(resideInAnyPackage(
                                 "java.util.concurrent..",

@@ -74,16 +74,21 @@ public record LowRankSigns(Tiling tiling, BlockSigns signs) implements Compresso
     /** Writes the tiles whose product is not zero. All workers draw the same numbers, so that equal updates stay equal for the split rule. */
     private List<LowRankPart.Product> factorise(
             float[] x, Span sent, FloatProductKernels kernels, Draw draw, Sink sink) {
+        List<Tiling.Tile> tiles = tiling.tiles(sent);
+        LowRankPart.Product[] found = new LowRankPart.Product[tiles.size()];
+        Sink[] factors = new Sink[found.length];
+        ParallelPasses.eachPart(found.length, sent.length(), k -> {
+            factors[k] = new Sink();
+            found[k] = new Factoriser(x, tiles.get(k), kernels).write(draw.common(), factors[k]);
+        });
         List<LowRankPart.Product> products = new ArrayList<>();
         int end = 0;
-        for (Tiling.Tile tile : tiling.tiles(sent)) {
-            Sink factors = new Sink();
-            LowRankPart.Product product = new Factoriser(x, tile, kernels).write(draw.common(), factors);
-            if (product.rank() > 0) {
-                LowRankSignsCode.writeHead(product, end, sink);
-                sink.append(factors);
-                products.add(product);
-                end = product.end();
+        for (int k = 0; k < found.length; k++) {
+            if (found[k].rank() > 0) {
+                LowRankSignsCode.writeHead(found[k], end, sink);
+                sink.append(factors[k]);
+                products.add(found[k]);
+                end = found[k].end();
             }
         }
         return products;

@@ -1,8 +1,11 @@
 package laconic.math;
 
-import java.util.stream.IntStream;
+import java.util.Arrays;
 
-/** Runs a loop over a long vector in pieces on all cores. Pieces must be independent; then the result has the bits of a single thread. */
+/**
+ * Runs a loop over a long vector in pieces on the {@link PassThreads}. Pieces must be independent. The lengths alone decide where they
+ * begin, so a result has the same bits with any number of threads, and a failure is that of the first piece that has one.
+ */
 public final class ParallelPasses {
 
     /** Coordinates of a piece. */
@@ -14,10 +17,6 @@ public final class ParallelPasses {
     /** The fewest pieces for which a parallel pass is faster than a single thread. */
     private static final int SHARED_FROM = 4;
 
-    /** Whether more than one core is free. Beside a script on two cores, a second thread makes no exchange shorter. */
-    private static final boolean HAS_CORES =
-            Runtime.getRuntime().availableProcessors() - Integer.getInteger("laconic.script-cores", 0) > 1;
-
     /** What is done with the coordinates from {@code from} to {@code to} − 1. */
     public interface Pass {
         void over(int from, int to);
@@ -28,10 +27,15 @@ public final class ParallelPasses {
         long over(int from, int to);
     }
 
+    /** What is done with one part of a vector, such as a range or a matrix. */
+    public interface Part<E extends Exception> {
+        void run(int index) throws E;
+    }
+
     private ParallelPasses() {}
 
     /** Whether a pass over this many coordinates runs in parallel. */
-    public static boolean shares(int length) {
+    public static boolean shares(long length) {
         return length >= SHARED_FROM * LENGTH;
     }
 
@@ -42,9 +46,28 @@ public final class ParallelPasses {
 
     public static void each(int length, int size, Pass pass) {
         if (length >= SHARED_FROM * size) {
-            pieces(length, size).forEach(k -> pass.over(k * size, Math.min(length, (k + 1) * size)));
+            PassThreads.run(Math.ceilDiv(length, size), k -> pass.over(k * size, end(k, size, length)));
         } else {
             pass.over(0, length);
+        }
+    }
+
+    private static int end(int piece, int size, int length) {
+        return (int) Math.min(length, (piece + 1L) * size);
+    }
+
+    /**
+     * Runs independent parts at once, or in their order if they are short. Threads that find no part help with the passes within a part.
+     *
+     * @param length the coordinates of all parts together
+     */
+    public static <E extends Exception> void eachPart(int parts, long length, Part<E> part) throws E {
+        if (shares(length)) {
+            PassThreads.run(parts, part);
+            return;
+        }
+        for (int k = 0; k < parts; k++) {
+            part.run(k);
         }
     }
 
@@ -63,15 +86,11 @@ public final class ParallelPasses {
     }
 
     public static long sum(int length, int size, Sum sum) {
-        return length >= SHARED_FROM * size
-                ? pieces(length, size)
-                        .mapToLong(k -> sum.over(k * size, Math.min(length, (k + 1) * size)))
-                        .sum()
-                : sum.over(0, length);
-    }
-
-    private static IntStream pieces(int length, int size) {
-        IntStream pieces = IntStream.range(0, (length + size - 1) / size);
-        return HAS_CORES ? pieces.parallel() : pieces;
+        if (length < SHARED_FROM * size) {
+            return sum.over(0, length);
+        }
+        long[] sums = new long[Math.ceilDiv(length, size)];
+        each(length, size, (from, to) -> sums[from / size] = sum.over(from, to));
+        return Arrays.stream(sums).sum();
     }
 }

@@ -10,6 +10,9 @@ public final class StateVector {
     private final float[] packed;
     private boolean isSavedWide;
 
+    /** Null for none. */
+    private Runnable postponed;
+
     private StateVector(double[] wide, float[] packed) {
         this.wide = wide;
         this.packed = packed;
@@ -135,6 +138,21 @@ public final class StateVector {
             int count = Math.min(BLOCK, to - at);
             read(at, count, block, 0);
             visitor.visit(block, 0, count, at);
+        }
+    }
+
+    /** Puts off a change until {@link #finishChange}, so that several vectors can change at once. */
+    public void postpone(Runnable change) {
+        finishChange();
+        postponed = change;
+    }
+
+    /** Makes the postponed change, if there is one. Whoever has been told of that change calls this before reading. */
+    public void finishChange() {
+        Runnable change = postponed;
+        postponed = null;
+        if (change != null) {
+            change.run();
         }
     }
 

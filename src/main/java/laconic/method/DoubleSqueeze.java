@@ -93,6 +93,12 @@ public record DoubleSqueeze(
         return residual == Residual.IN_LOOP;
     }
 
+    /** The other forms need a range's length of float64 for each range that runs, and their compressors may need much more. */
+    @Override
+    public boolean hasIndependentRanges() {
+        return leavesResidual() && packsResidual;
+    }
+
     @Override
     public WorkerHalf worker(int worker, WorkerEnds ends) {
         if (leavesResidual() && packsResidual) {

@@ -116,9 +116,11 @@ public record FragmentChoco(double consensusStep, Stream stream, PeerRule rule, 
             });
             ends.beforeChange(x, span);
             steps.take(span, StateVector.of(scratch)::read, (piece, progress, extra) -> {
-                for (int j = 0; j < piece.length(); j++) {
-                    scratch[piece.from() + j] = extra == null ? 0 : extra[j];
-                }
+                ParallelPasses.each(piece.length(), (from, to) -> {
+                    for (int j = from; j < to; j++) {
+                        scratch[piece.from() + j] = extra == null ? 0 : extra[j];
+                    }
+                });
             });
             takeProgressAndUnsent(span);
         }
@@ -127,10 +129,10 @@ public record FragmentChoco(double consensusStep, Stream stream, PeerRule rule, 
         private void stepInFloat32(long tick, Span span, FloatSource gradient) {
             FloatProductKernels kernels = FloatProductKernels.of(x.length());
             PeerRule.Mover mover = (piece, progress, extra) -> {
-                kernels.add(-1, progress, 0, piece.length(), x.floats(), piece.from());
+                subtract(progress, piece, kernels);
                 if (extra != null) {
                     ends.beforeChange(x, piece);
-                    kernels.add(-1, extra, 0, piece.length(), x.floats(), piece.from());
+                    subtract(extra, piece, kernels);
                 }
             };
             if (steps == null) {
@@ -143,6 +145,12 @@ public record FragmentChoco(double consensusStep, Stream stream, PeerRule rule, 
                 kernels.add(-1, xHat.state().floats(), from, count, into, at);
             };
             xHat.write(tick, unsent);
+        }
+
+        private void subtract(float[] values, Span piece, FloatProductKernels kernels) {
+            ParallelPasses.each(
+                    piece.length(),
+                    (from, to) -> kernels.add(-1, values, from, to - from, x.floats(), piece.from() + from));
         }
 
         /** Only coordinates that both ends have just sent flow. A second flow from the same x̂ would overshoot. */

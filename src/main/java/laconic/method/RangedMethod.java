@@ -3,6 +3,7 @@ package laconic.method;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import laconic.math.ParallelPasses;
 import laconic.math.Purpose;
 import laconic.math.Ranges;
 import laconic.math.StateVector;
@@ -15,7 +16,8 @@ import laconic.replica.Writer;
  * and compressors of its own. The ranges share their rounds, their messages and one gradient. Only state has the model's length: scratch
  * arrays have a range's.
  *
- * <p>The method must treat all coordinates alike, and take one gradient a round at a point that stays as it is until the next round.
+ * <p>The method must treat all coordinates alike, and take one gradient a round at a point that stays as it is until the next round. If it
+ * {@link #hasIndependentRanges}, several ranges run at once.
  */
 public final class RangedMethod implements ServerMethod {
 
@@ -61,6 +63,11 @@ public final class RangedMethod implements ServerMethod {
     }
 
     @Override
+    public boolean hasIndependentRanges() {
+        return first().hasIndependentRanges();
+    }
+
+    @Override
     public boolean remembers() {
         return first().remembers();
     }
@@ -72,10 +79,13 @@ public final class RangedMethod implements ServerMethod {
 
     @Override
     public ServerHalf server(ServerEnds ends) {
-        Scratch scratch = ends.scratchOfRanges();
+        WatchedScratch scratch = new WatchedScratch(ends.scratchOfRanges());
         List<ServerHalf> halves = IntStream.range(0, ranges.size())
                 .mapToObj(r -> ranges.get(r).server(new RangeEnds(ends, r, scratch)))
                 .toList();
+        long lengthAtOnce = hasIndependentRanges() && !scratch.isUsed
+                ? modelStreams().stream().mapToLong(Stream::width).sum()
+                : 0;
         return new ServerHalf() {
             @Override
             public void publish(long round, int[] participants) {
@@ -89,14 +99,14 @@ public final class RangedMethod implements ServerMethod {
 
             @Override
             public void close(long round, Responders responders) {
-                for (int r = 0; r < halves.size(); r++) {
+                ParallelPasses.eachPart(halves.size(), lengthAtOnce, r -> {
                     halves.get(r).close(round, responders);
                     for (Stream stream : ranges.get(r).streams()) {
                         for (int i : stream.way() == Stream.Way.UP ? responders.workers() : new int[0]) {
                             ends.up(stream.inRange(r), i).newest().shrink();
                         }
                     }
-                }
+                });
             }
 
             @Override
@@ -109,6 +119,23 @@ public final class RangedMethod implements ServerMethod {
                 return Ranges.joined(halves.stream().map(ServerHalf::ranges).toList());
             }
         };
+    }
+
+    /** Notes whether the ranges share an array. */
+    private static final class WatchedScratch implements Scratch {
+
+        private final Scratch arrays;
+        private boolean isUsed;
+
+        WatchedScratch(Scratch arrays) {
+            this.arrays = arrays;
+        }
+
+        @Override
+        public double[] scratch(String purpose, int length) {
+            isUsed = true;
+            return arrays.scratch(purpose, length);
+        }
     }
 
     /** The server's ends as the method of one range sees them. */

@@ -8,6 +8,7 @@ import laconic.compress.Payload;
 import laconic.math.Draw;
 import laconic.math.FloatSource;
 import laconic.math.Formula;
+import laconic.math.ParallelPasses;
 import laconic.math.Purpose;
 import laconic.math.Ranges;
 import laconic.math.StateVector;
@@ -57,6 +58,8 @@ final class RangedWorker implements ServerMethod.WorkerHalf {
     private final Map<List<Integer>, Local.Shared> nextValues = new HashMap<>();
     private final List<Range> ranges = new ArrayList<>();
 
+    private final boolean areIndependent;
+
     private long round;
     private Oracle.Gradient gradient;
     /** The range whose values the shared arrays have; null for none. */
@@ -67,6 +70,7 @@ final class RangedWorker implements ServerMethod.WorkerHalf {
     RangedWorker(List<ServerMethod> methods, int worker, ServerMethod.WorkerEnds ends) {
         this.ends = ends;
         scratch = ends.scratchOfRanges();
+        areIndependent = methods.getFirst().hasIndependentRanges();
         for (ServerMethod method : methods) {
             Range range = new Range(ranges.size());
             range.half = method.worker(worker, range);
@@ -87,7 +91,7 @@ final class RangedWorker implements ServerMethod.WorkerHalf {
             offset += point.get(range.index).length();
         }
         gradient = oracle.gradient(Ranges.of(point));
-        ranges.forEach(Range::step);
+        ParallelPasses.eachPart(ranges.size(), areIndependent ? offset : 0, r -> ranges.get(r).step());
     }
 
     /** The worker's ends as the method of one range sees them. */
@@ -117,7 +121,9 @@ final class RangedWorker implements ServerMethod.WorkerHalf {
         void step() {
             half.step(round, (RangeOracle) x -> gradient.from(offset));
             uplinks.forEach(uplink -> uplink.pendingPayload().shrink());
-            newest = this;
+            if (locals > 0) {
+                newest = this;
+            }
         }
 
         private void repeat() {

@@ -70,6 +70,14 @@ public non-sealed interface ServerMethod extends Method {
         return false;
     }
 
+    /**
+     * Whether the ranges of a large model may run at once, each on a thread. Then a worker's step uses neither {@link Scratch} nor a
+     * {@link Local}, and no range changes what another reads. A server's ranges still take turns if they ask for scratch when they are made.
+     */
+    default boolean hasIndependentRanges() {
+        return false;
+    }
+
     /** The local steps that a worker takes in a round, on average, where the method takes any itself; otherwise 1. */
     default double localSteps() {
         return 1;

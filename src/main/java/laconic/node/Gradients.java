@@ -70,7 +70,7 @@ public interface Gradients extends NodeFuture {
      */
     default void beforeChange(int offset, StateVector x, Span span, Payload counted) {}
 
-    /** The same before x += rate · increment. */
+    /** The same before x += rate · increment. To read x during a later range's call, first use {@link StateVector#finishChange}. */
     default void beforeAdding(int offset, StateVector x, Payload increment, double rate) {
         beforeChange(offset, x, increment.span(), null);
     }

@@ -370,6 +370,13 @@ public class Replica implements Reader {
      * @throws DecodeException if the stream's encoder does not write such an increment, or the state has another length
      */
     public final boolean accept(CatchUp catchUp, Consumer<Payload> changing) throws DecodeException {
+        boolean fits = beginAccepting(catchUp, changing);
+        state.finishChange();
+        return fits;
+    }
+
+    /** Like {@link #accept}, but the last increment and its version wait for the state's {@link StateVector#finishChange}. */
+    public final boolean beginAccepting(CatchUp catchUp, Consumer<Payload> changing) throws DecodeException {
         if (catchUp instanceof CatchUp.Snapshot snapshot) {
             if (snapshot.version() > version || suspect) {
                 changing.accept(null);
@@ -383,9 +390,10 @@ public class Replica implements Reader {
         }
         for (int k = (int) (version - replay.from()); k < replay.increments().size(); k++) {
             Increment increment = replay.increments().get(k);
+            state.finishChange();
             Payload payload = decode(increment);
             changing.accept(payload);
-            fold(increment, payload);
+            state.postpone(() -> fold(increment, payload));
         }
         return true;
     }

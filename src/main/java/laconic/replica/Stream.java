@@ -159,11 +159,11 @@ public record Stream(
         return "stream " + name + (isRange() ? " of range " + range : "");
     }
 
-    /** As {@link List#indexOf}. Each message needs this search, so the names are compared first. */
+    /** As {@link List#indexOf}. Each message needs this search, so the ranges and names are compared first. */
     public int indexIn(List<Stream> streams) {
         for (int k = 0; k < streams.size(); k++) {
             Stream each = streams.get(k);
-            if (each == this || each.name.equals(name) && each.equals(this)) {
+            if (each == this || each.range == range && each.name.equals(name) && each.equals(this)) {
                 return k;
             }
         }

@@ -13,9 +13,6 @@ import laconic.objective.Layer;
 /** The {@link PeerRule} for one matrix: its steep directions, its last step, and the usual progress of each row. */
 final class PeerMatrix {
 
-    /** About so many entries are given to the mover at a time. */
-    static final int PIECE = 1 << 18;
-
     /** A direction's room is this power of its {@link Directions#flatness}: it may go so many times as far as the steepest direction. */
     private static final double GRADE = 0.3;
 
@@ -43,13 +40,19 @@ final class PeerMatrix {
     /**
      * What holds for all rows of one round.
      *
+     * @param rows the whole rows that the round carries
      * @param flatShares by direction, how far it counts as flat
      * @param usual the mean of the rows' usual energies
      * @param isPlain whether the progress gets no extra of its own
      * @param factor on the extra
      */
-    private record Round(
-            Directions<float[]> directions, double[] flatShares, double usual, boolean isPlain, double factor) {}
+    record Round(
+            Span rows,
+            Directions<float[]> directions,
+            double[] flatShares,
+            double usual,
+            boolean isPlain,
+            double factor) {}
 
     PeerMatrix(Layer layer, PeerRule rule, LastSteps.Matrix steps, UnaryOperator<StateVector> kept) {
         this.layer = layer;
@@ -67,8 +70,17 @@ final class PeerMatrix {
         return Span.all(layer.size()).shifted(layer.offset()).and(span).wholeRows(layer.offset(), columns);
     }
 
-    /** @param factor on the extra */
-    void take(Span rows, FloatSource progress, boolean isPlain, double factor, PeerRule.Mover mover) {
+    /** The fewest entries that a piece must have room for. */
+    int blockLength() {
+        return arithmetic.blockRows(columns) * columns;
+    }
+
+    /**
+     * Learns the directions of a round. Several matrices may do that at once.
+     *
+     * @param factor on the extra
+     */
+    Round begin(Span rows, FloatSource progress, boolean isPlain, double factor) {
         int first = (rows.from() - layer.offset()) / columns;
         int count = rows.length() / columns;
         double mean = 0;
@@ -81,19 +93,22 @@ final class PeerMatrix {
                 arithmetic,
                 IDLE * mean,
                 (from, some, into) -> progress.read(rows.from() + from * columns, some * columns, into, 0));
-        Round round = new Round(directions, flatShares(directions), mean, isPlain, factor);
+        return new Round(rows, directions, flatShares(directions), mean, isPlain, factor);
+    }
 
+    /** Gives the mover the round's rows, in as many whole blocks at a time as the arrays hold. Their length changes no bit. */
+    void take(Round round, FloatSource progress, float[] piece, float[] extra, PeerRule.Mover mover) {
+        int first = (round.rows.from() - layer.offset()) / columns;
+        int count = round.rows.length() / columns;
         int blockRows = arithmetic.blockRows(columns);
-        int pieceRows = Math.min(count, blockRows * Math.max(1, PIECE / columns / blockRows));
-        float[] piece = new float[pieceRows * columns];
-        float[] extra = new float[piece.length];
+        int pieceRows = blockRows * (piece.length / blockLength());
         for (int done = 0; done < count; done += pieceRows) {
             int origin = first + done;
             int some = Math.min(pieceRows, count - done);
             Span span = Span.all(some * columns).shifted(layer.offset() + origin * columns);
-            progress.read(span.from(), span.length(), piece, 0);
-            Arrays.fill(extra, 0);
-            ParallelPasses.each(some, blockRows * Math.max(1, pieceRows / blockRows / 8), (from, to) -> {
+            ParallelPasses.each(some, blockRows * Math.max(1, ParallelPasses.LENGTH / 2 / blockLength()), (from, to) -> {
+                progress.read(span.from() + from * columns, (to - from) * columns, piece, from * columns);
+                Arrays.fill(extra, from * columns, to * columns, 0);
                 for (int row = from; row < to; row += blockRows) {
                     extend(round, origin + row, Math.min(blockRows, to - row), piece, extra, row * columns);
                 }

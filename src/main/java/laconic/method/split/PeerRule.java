@@ -5,6 +5,8 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 import laconic.math.FloatProductKernels;
 import laconic.math.FloatSource;
+import laconic.math.ParallelPasses;
+import laconic.math.PassThreads;
 import laconic.math.Span;
 import laconic.math.StateVector;
 import laconic.objective.Layer;
@@ -21,12 +23,15 @@ import laconic.objective.Layer;
  */
 public record PeerRule(List<Layer> layers, int peers, FloatProductKernels kernels) {
 
+    /** With one or two threads, about so many entries are given to the mover at a time. They stay in the processor's cache. */
+    private static final int PIECE = 1 << 18;
+
     /** The share of the last step's flat part that the next step repeats. More peers average more noise away, and so can go further. */
     float momentum() {
         return (float) Math.min(0.85, 1 - 0.45 / Math.sqrt(peers));
     }
 
-    /** Gets a peer's step piece by piece, in the order of the coordinates. */
+    /** Gets a peer's step piece by piece, in the order of the coordinates, on the calling thread. */
     public interface Mover {
 
         /** @param extra what the rule adds to the progress; null for nothing. Both arrays begin with the piece */
@@ -40,12 +45,21 @@ public record PeerRule(List<Layer> layers, int peers, FloatProductKernels kernel
 
     /** Gives a mover the progress of a span as it is. */
     public static void movePlainly(Span span, FloatSource progress, Mover mover) {
-        float[] piece = new float[Math.min(PeerMatrix.PIECE, span.length())];
-        for (int from = span.from(); from < span.to(); from += piece.length) {
-            int count = Math.min(piece.length, span.to() - from);
-            progress.read(from, count, piece, 0);
-            mover.move(new Span(from, from + count), piece, null);
+        movePlainly(span, progress, new float[pieceLength(span)], mover);
+    }
+
+    private static void movePlainly(Span span, FloatSource progress, float[] piece, Mover mover) {
+        for (int done = 0; done < span.length(); done += Math.min(piece.length, span.length() - done)) {
+            int first = span.from() + done;
+            int count = Math.min(piece.length, span.to() - first);
+            ParallelPasses.each(count, (from, to) -> progress.read(first + from, to - from, piece, from));
+            mover.move(new Span(first, first + count), piece, null);
         }
+    }
+
+    /** The threads meet after each piece, so more threads get longer pieces. */
+    private static int pieceLength(Span span) {
+        return Math.min(span.length(), PIECE * Math.ceilDiv(PassThreads.count(), 2));
     }
 
     /** The rule at one peer. */
@@ -74,16 +88,24 @@ public record PeerRule(List<Layer> layers, int peers, FloatProductKernels kernel
             boolean isPlain = plain[0] > 0;
             plain[0] -= Math.min(plain[0], span.length());
             double factor = drift.factorOf(span);
+            List<PeerMatrix> sent = matrices.stream()
+                    .filter(matrix -> !matrix.wholeRowsIn(span).isEmpty())
+                    .toList();
+            PeerMatrix.Round[] rounds = new PeerMatrix.Round[sent.size()];
+            ParallelPasses.eachPart(rounds.length, span.length(), k -> {
+                PeerMatrix matrix = sent.get(k);
+                rounds[k] = matrix.begin(matrix.wholeRowsIn(span), progress, isPlain, factor);
+            });
+            int length = sent.stream().mapToInt(PeerMatrix::blockLength).reduce(pieceLength(span), Math::max);
+            float[] piece = new float[length];
+            float[] extra = new float[length];
             int done = span.from();
-            for (PeerMatrix matrix : matrices) {
-                Span rows = matrix.wholeRowsIn(span);
-                if (!rows.isEmpty()) {
-                    movePlainly(new Span(done, rows.from()), progress, mover);
-                    matrix.take(rows, progress, isPlain, factor, mover);
-                    done = rows.to();
-                }
+            for (int k = 0; k < rounds.length; k++) {
+                movePlainly(new Span(done, rounds[k].rows().from()), progress, piece, mover);
+                sent.get(k).take(rounds[k], progress, piece, extra, mover);
+                done = rounds[k].rows().to();
             }
-            movePlainly(new Span(done, span.to()), progress, mover);
+            movePlainly(new Span(done, span.to()), progress, piece, mover);
         }
 
         /** Scripts change their model by hand right after they have got the common one. So the next turn's progress arrives only once. */

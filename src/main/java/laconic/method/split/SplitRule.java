@@ -5,6 +5,7 @@ import java.util.List;
 import laconic.compress.Payload;
 import laconic.math.FloatProductKernels;
 import laconic.math.FloatSource;
+import laconic.math.ParallelPasses;
 import laconic.math.ProductKernels;
 import laconic.math.Span;
 import laconic.math.StateVector;
@@ -100,12 +101,13 @@ public final class SplitRule {
 
     private <A> void addTo(Updates<A> all, A sketches, A v, double rate, double straightness) {
         Span sent = all.span();
-        for (Piece piece : pieces) {
+        ParallelPasses.eachPart(pieces.size(), sent.length(), k -> {
+            Piece piece = pieces.get(k);
             Span span = piece.span.and(sent);
             Span rows = piece.rows.and(span).wholeRows(piece.rows.from(), piece.columns);
             if (rows.isEmpty() || all.of(rows).count() <= 1) {
                 addUnsplit(all, span, v, rate);
-                continue;
+                return;
             }
             addUnsplit(all, new Span(span.from(), rows.from()), v, rate);
             // The sum of two updates overshoots in fewer directions.
@@ -118,7 +120,7 @@ public final class SplitRule {
                             straightness,
                             hasOwnData ? piece.caution(all.arithmetic().view(sketches), rows) : null);
             addUnsplit(all, new Span(rows.to(), span.to()), v, rate);
-        }
+        });
     }
 
     private static <A> void addUnsplit(Updates<A> all, Span span, A v, double rate) {

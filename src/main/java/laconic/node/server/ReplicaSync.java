@@ -1,7 +1,10 @@
 package laconic.node.server;
 
 import java.util.List;
+import java.util.function.Consumer;
+import laconic.compress.Payload;
 import laconic.compress.coding.DecodeException;
+import laconic.math.ParallelPasses;
 import laconic.method.ServerMethod;
 import laconic.node.Message;
 import laconic.node.Outbox;
@@ -83,13 +86,43 @@ final class ReplicaSync {
 
     /** Brings every stream that has an offer to the server's version. Returns false if that fails; the worker must then join again. */
     boolean catchUp(Message.Downlink downlink, Outbox out) {
+        List<Replica> offered = streams.ends().subList(0, downlink.offers().size());
+        try {
+            if (!beginAccepting(downlink, out)) {
+                return false;
+            }
+        } finally {
+            ParallelPasses.eachPart(offered.size(), postponedLength(offered), s -> offered.get(s).state().finishChange());
+        }
         long digest = 0;
+        for (Replica end : offered) {
+            digest = Message.Downlink.digest(digest, end.digest());
+        }
+        if (digest != downlink.digest()) {
+            return reportMismatch(Report.Incident.Kind.DIGEST_MISMATCH, downlink, "one of " + method.streams(), out);
+        }
+        partial = downlink.offers().size() < streams.ends().size();
+        unverified &= partial;
+        return true;
+    }
+
+    private long postponedLength(List<Replica> offered) {
+        return method.hasIndependentRanges()
+                ? offered.stream().mapToLong(end -> end.state().length()).sum()
+                : 0;
+    }
+
+    /** Announces the changes in their order, on this thread. Independent ranges leave their last change for later. */
+    private boolean beginAccepting(Message.Downlink downlink, Outbox out) {
         for (int s = 0; s < downlink.offers().size(); s++) {
             Replica end = streams.ends().get(s);
             CatchUp offer = downlink.offers().get(s);
             try {
-                if (!end.accept(offer, payload -> feed.beforeChange(end, payload))
-                        || end.version() != offer.version()) {
+                Consumer<Payload> changing = payload -> feed.beforeChange(end, payload);
+                boolean fits = method.hasIndependentRanges()
+                        ? end.beginAccepting(offer, changing)
+                        : end.accept(offer, changing);
+                if (!fits || end.version() > offer.version()) {
                     if (end.version() > offer.version()) {
                         setSuspect(true);
                     }
@@ -99,13 +132,7 @@ final class ReplicaSync {
             } catch (DecodeException e) {
                 return reportMismatch(Report.Incident.Kind.UNDECODABLE, downlink, e.getMessage(), out);
             }
-            digest = Message.Downlink.digest(digest, end.digest());
         }
-        if (digest != downlink.digest()) {
-            return reportMismatch(Report.Incident.Kind.DIGEST_MISMATCH, downlink, "one of " + method.streams(), out);
-        }
-        partial = downlink.offers().size() < streams.ends().size();
-        unverified &= partial;
         return true;
     }
 

@@ -18,6 +18,7 @@ import laconic.node.Report;
 import laconic.node.Row;
 import laconic.node.SliceMessage;
 import laconic.replica.Increment;
+import laconic.replica.Stream;
 
 /**
  * Validates the workers' uplinks for the server, and buffers them until their round closes. It also sends downlinks, answers joins, and
@@ -48,11 +49,19 @@ final class Uplinks {
 
     private final BitSet changed = new BitSet();
 
+    /** The coordinates of the longest replica that an uplink changes; 0 if the uplinks are only messages. */
+    private final int longestMemory;
+
     Uplinks(Plan plan, ServerStreams ends, int term) {
         this.term = term;
         this.ends = ends;
         bitCounter = new BitCounter(plan.wire());
         attendance = new Attendance(plan);
+        longestMemory = ends.streams.stream()
+                .filter(stream -> stream.mode() == Stream.Mode.COMMIT)
+                .mapToInt(Stream::width)
+                .max()
+                .orElse(0);
         links = new WorkerLink[plan.n()];
         buffered = new Message.Uplink[plan.n()];
         for (int i = 0; i < links.length; i++) {
@@ -246,8 +255,10 @@ final class Uplinks {
 
     /** Folds the buffered increments into the server's replicas, in parallel if they are long. The next downlinks acknowledge them. */
     void fold(int[] workers) {
-        IntStream each = Arrays.stream(workers);
-        (isLong(workers) ? each.parallel() : each).forEach(i -> links[i].fold(buffered[i], payloads.get(i)));
+        ParallelPasses.eachPart(workers.length, longestMemory, k -> {
+            int i = workers[k];
+            links[i].fold(buffered[i], payloads.get(i));
+        });
         for (int i : workers) {
             links[i].applied(buffered[i].round());
             bitCounter.up(payloads.get(i));
@@ -261,11 +272,6 @@ final class Uplinks {
         folded.forEach(Payload::rest);
         folded.clear();
         ends.release((s, worker) -> links[worker].acknowledged(s));
-    }
-
-    private boolean isLong(int[] workers) {
-        return workers.length > 1
-                && payloads.get(workers[0]).stream().anyMatch(payload -> ParallelPasses.shares(payload.dimension()));
     }
 
     void forget(int worker) {

@@ -8,6 +8,7 @@ import laconic.compress.Payload;
 import laconic.compress.coding.DecodeException;
 import laconic.compress.coding.StateReader;
 import laconic.compress.coding.StateWriter;
+import laconic.math.ParallelPasses;
 import laconic.node.AdaptiveTimeout;
 import laconic.node.Message;
 import laconic.node.RetryBounds;
@@ -435,14 +436,14 @@ final class WorkerLink {
 
     /** Decodes an uplink's increments, in stream order. */
     List<Payload> decode(Message.Uplink uplink) throws DecodeException {
-        List<Payload> payloads = new ArrayList<>(uplink.increments().size());
-        for (int k = 0; k < uplinks.size() && k < uplink.increments().size(); k++) {
-            Payload payload = uplinks.get(k).decode(uplink.increments().get(k));
+        Payload[] payloads = new Payload[Math.min(uplinks.size(), uplink.increments().size())];
+        // Checking a byte takes about as long as a pass takes for a coordinate.
+        ParallelPasses.eachPart(payloads.length, uplink.payloadBits() / Byte.SIZE, k -> {
+            payloads[k] = uplinks.get(k).decode(uplink.increments().get(k));
             if (uplinks.get(k).stream().isRange()) {
-                payload.shrink();
+                payloads[k].shrink();
             }
-            payloads.add(payload);
-        }
-        return payloads;
+        });
+        return List.of(payloads);
     }
 }

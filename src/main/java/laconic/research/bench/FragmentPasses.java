@@ -15,6 +15,8 @@ import laconic.compress.Unsent;
 import laconic.compress.Wire;
 import laconic.compress.coding.DecodeException;
 import laconic.math.Draw;
+import laconic.math.ParallelPasses;
+import laconic.math.PassThreads;
 import laconic.math.Purpose;
 import laconic.math.Randomness;
 import laconic.math.Ranges;
@@ -114,7 +116,7 @@ final class FragmentPasses implements AutoCloseable {
         vector.prepare(round, x, z);
     }
 
-    /** Runs the next round, and returns each pass's nanoseconds for an entry. */
+    /** Runs the next round, and returns each pass's nanoseconds for an entry. With several threads only the sum of the passes holds. */
     double[] round() throws DecodeException {
         int count = ranges.size() / FRAGMENTS;
         int first = (int) (round % FRAGMENTS) * count;
@@ -125,13 +127,13 @@ final class FragmentPasses implements AutoCloseable {
         vector.onRequestSent(CompletableFuture.completedFuture(null));
         Arrays.fill(nanos, 0);
         lastLap = System.nanoTime();
-        fragment.forEach(each -> each.send(up, isFixed));
+        long atOnce = isFixed ? 0 : (long) count * RANGE;
+        ParallelPasses.eachPart(count, atOnce, r -> fragment.get(r).send(up, isFixed));
+        ParallelPasses.eachPart(count, atOnce, r -> fragment.get(r).serve(other, isFixed));
         for (Range each : fragment) {
-            each.serve(other, isFixed);
+            each.announce();
         }
-        for (Range each : fragment) {
-            each.receive();
-        }
+        ParallelPasses.eachPart(count, atOnce, r -> fragment.get(r).receive());
         vector.prepare(++round, x, z);
         lap(Pass.CHANGE);
         fragment.forEach(each -> each.ofServer.state().set(each.ofWorker.state()));
@@ -143,6 +145,13 @@ final class FragmentPasses implements AutoCloseable {
         long now = System.nanoTime();
         nanos[pass.ordinal()] += now - lastLap;
         lastLap = now;
+    }
+
+    /** Ranges that run at once have no times of their own. */
+    private void lapOfRange(Pass pass) {
+        if (PassThreads.count() == 1) {
+            lap(pass);
+        }
     }
 
     private static Compressor.Encoder encoder(Compressor compressor) {
@@ -166,6 +175,7 @@ final class FragmentPasses implements AutoCloseable {
         private final double[] wideSketches = new double[rule.sketchLength()];
         private Payload uplink;
         private Increment increment;
+        private Payload received;
 
         Range(int index) {
             offset = index * RANGE;
@@ -182,19 +192,19 @@ final class FragmentPasses implements AutoCloseable {
                                 RANGE,
                                 draw);
             }
-            lap(Pass.UPLINK);
+            lapOfRange(Pass.UPLINK);
         }
 
         void serve(Payload other, boolean isFixed) throws DecodeException {
             List<Payload> messages =
                     List.of(Payload.decode(uplink.bytes(), RANGE, draw), Payload.decode(other.bytes(), RANGE, draw));
-            lap(Pass.CHECK);
+            lapOfRange(Pass.CHECK);
             if (isFixed) {
                 rule.addTo(messages, 2, wideSketches, wideResidual, 1);
             } else {
                 rule.addTo(messages, 2, sketches, residual, ofServer.state()::read);
             }
-            lap(Pass.RULE);
+            lapOfRange(Pass.RULE);
             Payload answer;
             if (isFixed) {
                 answer = encoder(SIGNS).encode(wideResidual, draw);
@@ -205,22 +215,25 @@ final class FragmentPasses implements AutoCloseable {
                 unsent.subtract(answer);
             }
             increment = new Increment(round, answer.bytes());
-            lap(Pass.ANSWER);
+            lapOfRange(Pass.ANSWER);
             ofServer.fold(increment, answer);
             ofServer.digest();
-            lap(Pass.SERVER_REPLICA);
+            lapOfRange(Pass.SERVER_REPLICA);
         }
 
-        void receive() throws DecodeException {
+        void announce() throws DecodeException {
             vector.beforeChange(offset, ofWorker.state(), uplink.span(), uplink);
-            Payload answer = ofWorker.decode(increment);
-            vector.beforeAdding(offset, ofWorker.state(), answer, -1);
+            received = ofWorker.decode(increment);
+            vector.beforeAdding(offset, ofWorker.state(), received, -1);
             lap(Pass.CHANGE);
-            ofWorker.fold(increment, answer);
+        }
+
+        void receive() {
+            ofWorker.fold(increment, received);
             if (ofWorker.digest() != ofServer.digest()) {
                 throw new IllegalStateException("the replicas differ after round " + round);
             }
-            lap(Pass.WORKER_REPLICA);
+            lapOfRange(Pass.WORKER_REPLICA);
         }
     }
 }

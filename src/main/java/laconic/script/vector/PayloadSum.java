@@ -43,6 +43,7 @@ public final class PayloadSum {
 
     /** A view of the present model minus the sum. */
     public Parameters modelWithout() {
+        model.finishChange();
         return addedTo(model::read, -1);
     }
 
