@@ -16,8 +16,15 @@ public interface RoundSettings {
      * @param trained the time of all the round's steps
      * @param pause the time for which the loop stopped to copy and merge
      * @param exchange from the loop's report until the next model arrived
+     * @param period from the round's request until the next model arrived
      */
-    record Times(long round, int steps, double trained, double pause, double exchange) {}
+    record Times(long round, int steps, double trained, double pause, double exchange, double period) {
+
+        /** Of a round that ends with its steps, or with its exchange if that takes longer. */
+        public Times(long round, int steps, double trained, double pause, double exchange) {
+            this(round, steps, trained, pause, exchange, Math.max(exchange, trained + pause));
+        }
+    }
 
     int steps(long round);
 
@@ -31,6 +38,11 @@ public interface RoundSettings {
     /** Whether a round's uplink may leave before the last round's answer has been merged. The loop then reports one round ahead. */
     default boolean overlaps(long round) {
         return false;
+    }
+
+    /** Whether this round's report may serve the next round. Only in an overlap does that fix the next round's settings early. */
+    default boolean reportsAhead(long round) {
+        return overlaps(round) && overlaps(round + 1);
     }
 
     Compressor compressor(long round);

@@ -2,12 +2,17 @@ package laconic.simulator.job;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.DoublePredicate;
+import java.util.function.LongToIntFunction;
 import java.util.stream.IntStream;
 import laconic.compress.Fragments;
+import laconic.compress.Senders;
 import laconic.method.topology.Mixing;
 import laconic.node.event.MeasuredLinks;
 import laconic.node.slice.SliceLayout;
@@ -43,7 +48,14 @@ final class Scripts {
     final long[] sentIn;
 
     MeasuredLinks links = MeasuredLinks.UNKNOWN;
+    Senders senders = Senders.ALL;
     boolean hasEqualSteps;
+
+    /** Whether two rounds are in flight whatever the hub has chosen. That takes more fragments than so small a model would get. */
+    boolean alwaysOverlaps;
+
+    /** Whether nothing fails but single messages. */
+    boolean isUndisturbed;
 
     /** Whether the scripts linger at the end of a loop. One that takes its batches by {@code next} cannot. */
     boolean linger;
@@ -51,8 +63,14 @@ final class Scripts {
     /** Null with a server. */
     Mixing graph;
 
+    /** The rounds of all workers whose uplinks have left before their own report. */
+    int earlyRounds;
+
     int boards;
     long wantedCheckpoint = -1;
+
+    /** By round, the number of the uplinks' fragments; 1 if the machines disagree. */
+    private final Map<Long, Integer> uplinkFragments = new HashMap<>();
 
     Scripts(int steps, int dimension, long[] stepNanos, SliceLayout layout, SiteChecks sites) {
         n = stepNanos.length;
@@ -74,6 +92,16 @@ final class Scripts {
                                 .sum();
     }
 
+    /** The value of {@code slice-parts} in a seed's job. */
+    static String parts(long seed) {
+        int parts = new SplittableRandom(~seed).nextInt(1, 4);
+        return parts == 1 ? "null" : Integer.toString(parts);
+    }
+
+    static boolean alwaysOverlaps(long seed) {
+        return new SplittableRandom(-seed).nextBoolean();
+    }
+
     static int coordinate(long step, int dimension) {
         return (int) (step * 997 % dimension);
     }
@@ -89,6 +117,21 @@ final class Scripts {
 
     SettingsSchedule settings() {
         return new SettingsSchedule(layout, dimension, UplinkFactors.NONE, true);
+    }
+
+    /** Those of the uplinks to a server. */
+    Fragments fragments(RoundSettings settings) {
+        LongToIntFunction count = round -> {
+            int own = settings.fragments(round) + (alwaysOverlaps ? 2 : 0);
+            uplinkFragments.merge(round, own, (one, other) -> one.equals(other) ? one : 1);
+            return own;
+        };
+        return new Fragments(layout.bounds(dimension), count, round -> 1, senders);
+    }
+
+    /** An answer has all that the round's uplinks have brought, so no step waits in the server's residual. */
+    Fragments answers() {
+        return new Fragments(layout.bounds(dimension), round -> uplinkFragments.getOrDefault(round, 1));
     }
 
     Fragments gossipFragments(RoundSettings settings) {
