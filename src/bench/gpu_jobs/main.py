@@ -3,9 +3,10 @@
   checks  the device's tests, and a job for each kind of script, beside that script alone
   speed   GPTs of 124 million and of one billion parameters, on links of 100 Mbit/s and 1 Gbit/s
   worth   four machines beside one machine, all-reduce and DiLoCo
-  pack    writes these three parts, Laconic and a Java runtime, for a machine without a network or Java
+  ways    a loop, both trainers, bfloat16, LoRA, a group, own data and a ring, with stand-ins that need no GPU
+  pack    writes these four parts, Laconic and a Java runtime, for a machine without a network or Java
 
-Without a part it runs the first three. Each ends within nine minutes on one large GPU, goes on after a failure, prints
+Without a part it runs the first four. Each ends within nine minutes on one large GPU, goes on after a failure, prints
 one table, and leaves its logs in OUT/PART.tar.gz. The exit code is 1 if a row has failed.
 """
 
@@ -27,7 +28,7 @@ from rig.paths import LACONIC, ROOT
 
 from gpu_jobs.part import Part
 
-PARTS = "checks", "speed", "worth"
+PARTS = "checks", "speed", "worth", "ways"
 PACKAGES = "numpy", "torch", "safetensors", "tokenizers"
 LOGS = "output-*", "*.txt", "*.json", "*.csv", "*.conf", "*.log"
 NAME = os.environ.get("GPU_COMMAND", ".ci/gpu")
@@ -43,15 +44,15 @@ def parse() -> argparse.Namespace:
     parser = argparse.ArgumentParser(NAME, description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("parts", nargs="*", metavar="PART")
     parser.add_argument("--tiny", action="store_true", help="rehearses on the CPU, with tiny models")
-    parser.add_argument("--only", metavar="ROWS", help="of checks or speed, such as autocast,ring")
+    parser.add_argument("--only", metavar="ROWS", help="of checks, speed or ways, such as autocast,ring")
     parser.add_argument("--out", type=Path, default=ROOT / "target/gpu", help="(default: target/gpu, or beside a pack)")
     args = parser.parse_args()
     if unknown := set(args.parts) - {*PARTS, "pack"}:
         refuse(f"{min(unknown)} is no part; there are {', '.join(PARTS)} and pack")
     if "pack" in args.parts and (len(args.parts) > 1 or args.tiny):
         refuse("pack takes only --out")
-    if args.only and args.parts not in (["checks"], ["speed"]):
-        refuse("--only needs one part: checks or speed")
+    if args.only and args.parts not in (["checks"], ["speed"], ["ways"]):
+        refuse("--only needs one part: checks, speed or ways")
     try:
         args.out.mkdir(parents=True, exist_ok=True)
     except OSError as error:
@@ -60,15 +61,13 @@ def parse() -> argparse.Namespace:
 
 
 def describe_machine(is_tiny: bool) -> str:
-    """Refuses a machine that lacks what all parts need."""
-    if missing := [name for name in PACKAGES if not util.find_spec(name)]:
-        refuse(f"{sys.executable} lacks {', '.join(missing)}; LACONIC_PYTHON can name another Python")
+    """Refuses a machine without a GPU, unless the parts are tiny."""
     import torch
     from laconic import _device
 
     if not is_tiny and not torch.cuda.is_available():
         refuse(f"there is no GPU: {_device.why_no_gpu()}. --tiny rehearses on the CPU")
-    device = "the CPU at a tiny size" if is_tiny else torch.cuda.get_device_name()
+    device = "the CPU" if is_tiny else torch.cuda.get_device_name()
     return (
         f"{device}, {len(os.sched_getaffinity(0))} cores, Python {sys.version.split()[0]}, PyTorch {torch.__version__}"
     )
@@ -108,6 +107,9 @@ def main() -> None:
 
         pack.write(args.out)
         return
+    if missing := [name for name in PACKAGES if not util.find_spec(name)]:
+        refuse(f"{sys.executable} lacks {', '.join(missing)}; LACONIC_PYTHON can name another Python")
+    args.tiny = args.tiny or args.parts == ["ways"] and not import_module("torch").cuda.is_available()
     if args.tiny:
         os.environ.update(CUDA_VISIBLE_DEVICES="", OMP_NUM_THREADS="1")
     os.environ.setdefault("LACONIC_PYTHON", sys.executable)

@@ -9,6 +9,7 @@ from __future__ import annotations
 import re
 import shutil
 import time
+from collections.abc import Sequence
 from contextlib import suppress
 from pathlib import Path
 from statistics import fmean, median
@@ -25,12 +26,26 @@ ALONE_SECONDS = 6
 SAMPLE_SECONDS = 0.5
 
 
+class Training(NamedTuple):
+    script: tuple[str, ...]  # without `--steps`
+    light_seconds: float  # the step of each machine but the first
+    seconds: float
+    job_seconds: float  # the limit
+    tokens: int = 0  # of the first machine's step
+
+
 class Model(NamedTuple):
     size: sizes.Size
     step_seconds: float  # of the first machine: 0, or what stands for a GPU's work
     light_seconds: float  # the second machine's step
     training_seconds: float
     job_seconds: float  # the limit
+
+    def training(self, corpus_options: list[str]) -> Training:
+        paddings = f"--step-seconds={self.step_seconds}", f"--light-seconds={self.light_seconds}"
+        script = "loop.py", *corpus_options, *self.size.options(), *paddings, "--no-loss"
+        tokens = self.size.rows * self.size.length
+        return Training(script, self.light_seconds, self.training_seconds, self.job_seconds, tokens)
 
 
 MODELS = {"124M": Model(sizes.GPT_124M, 0, 0.1, 30, 120), "1B": Model(sizes.GPT_1B, 0, 0.25, 50, 220)}
@@ -41,12 +56,13 @@ COLUMNS = ["tokens/s", "of alone", "sync interval", "link's use", "GPU GB", "hos
 
 
 class Peaks:
-    """Samples each machine's resident memory, and what all machines have put on the disk."""
+    """Samples each machine's resident memory, its JVM, and what all machines have put on the disk."""
 
     def __init__(self, job: Job) -> None:
         self._job, self._sampled = job, 0.0
         self._used_before = shutil.disk_usage(job.folder).used
-        self.memory, self.disk = [0] * len(job.folders), 0
+        self.memory, self.jvm_memory, self.disk = [0] * len(job.folders), [0] * len(job.folders), 0
+        self.jvm_seconds = [0.0] * len(job.folders)
 
     def sample(self) -> None:
         if time.monotonic() < self._sampled + SAMPLE_SECONDS:
@@ -55,13 +71,15 @@ class Peaks:
         self.disk = max(self.disk, shutil.disk_usage(self._job.folder).used - self._used_before)
         for number, command in self._job.commands.items():
             self.memory[number] = max(self.memory[number], sum(map(_own_bytes, command.family())))
+            self.jvm_memory[number] = max(self.jvm_memory[number], _own_bytes(command.process.pid, "Anon"))
+            self.jvm_seconds[number] = max(self.jvm_seconds[number], command.processor_seconds())
 
 
-def _own_bytes(pid: int) -> int:
+def _own_bytes(pid: int, kinds: str = "Anon|Shmem") -> int:
     """A process's resident memory, without the files that it has mapped."""
     with suppress(OSError):
         status = Path(f"/proc/{pid}/status").read_text()
-        return 1024 * sum(map(int, re.findall(r"Rss(?:Anon|Shmem):\s+(\d+)", status)))
+        return 1024 * sum(map(int, re.findall(rf"Rss(?:{kinds}):\s+(\d+)", status)))
     return 0
 
 
@@ -71,61 +89,74 @@ def _step_seconds(times: list[float]) -> float:
 
 
 class Speed:
-    """The rows of one model."""
+    """The jobs of one script."""
 
-    def __init__(self, part: Part, model: Model, options: list[str]) -> None:
-        self._part, self._model = part, model
-        paddings = f"--step-seconds={model.step_seconds}", f"--light-seconds={model.light_seconds}"
-        self._script = ["loop.py", *options, *model.size.options(), *paddings, "--no-loss"]
-        self._alone_seconds: float | None = None
+    def __init__(self, part: Part, training: Training) -> None:
+        self._part, self._training = part, training
 
-    def _job(self, name: str, steps: int) -> Job:
-        job = Job(self._part, name, 2, [*self._script, f"--steps={steps}"], self._model.job_seconds)
-        (job.folders[1] / record.LIGHT).touch()
+    def _job(self, name: str, machines: int, steps: int) -> Job:
+        job = Job(self._part, name, machines, [*self._training.script, f"--steps={steps}"], self._training.job_seconds)
+        for folder in job.folders[1:]:
+            (folder / record.LIGHT).touch()
         return job
 
-    def alone(self, name: str, cells: dict[str, str]) -> None:
-        with self._job(name, steps=100_000) as job:
+    def alone(self, name: str, cells: dict[str, str], machines: int = 2, seconds: float = ALONE_SECONDS) -> float:
+        """Returns the seconds of the first machine's step."""
+        with self._job(name, machines, steps=100_000) as job:
             peaks, began = Peaks(job), time.monotonic()
             job.on_poll = peaks.sample
             job.start_alone()
-            job.wait("the first steps", lambda: min(len(job.steps(0)), len(job.steps(1))) > WARM_UP_STEPS)
-            both_step = time.monotonic()
-            job.wait("the measurement's end", lambda: time.monotonic() > both_step + ALONE_SECONDS)
+            job.wait("the first steps", lambda: min(len(job.steps(k)) for k in range(machines)) > WARM_UP_STEPS)
+            all_step, enough = time.monotonic(), len(job.steps(0)) + WARM_UP_STEPS + 2
+            job.wait(
+                "the measurement's end", lambda: time.monotonic() > all_step + seconds and len(job.steps(0)) > enough
+            )
             for folder in job.folders:
                 (folder / record.ENOUGH).touch()
             job.await_end()
-            self._alone_seconds = _step_seconds([each for each in job.steps(0) if each > both_step])
-            self._show_training(job, cells, peaks, began, self._alone_seconds)
+            step_seconds = _step_seconds([each for each in job.steps(0) if each > all_step])
+            self._show_training(job, cells, peaks, began, step_seconds)
             _show_end(job, cells)
+            return step_seconds
 
-    def by_token(self, name: str, cells: dict[str, str], mbit: int) -> None:
-        require(self._alone_seconds, "the script alone has failed")
-        assert self._alone_seconds
-        steps = round(self._model.training_seconds * (1 / self._alone_seconds + 1 / self._model.light_seconds))
-        with self._job(name, steps) as job:
+    def by_token(
+        self,
+        name: str,
+        cells: dict[str, str],
+        alone_seconds: float,
+        mbit: int,
+        machines: int = 2,
+        first: Sequence[str] = (),
+        every: Sequence[str] = (),
+    ) -> None:
+        """alone_seconds: what `alone` has returned. first, every: as for `Job.start_by_token`."""
+        steps_per_second = 1 / alone_seconds + (machines - 1) / self._training.light_seconds
+        with self._job(name, machines, round(self._training.seconds * steps_per_second)) as job:
             peaks, began = Peaks(job), time.monotonic()
             job.on_poll = peaks.sample
-            job.start_by_token(limited_links(range(1, 2), mbit))
+            job.start_by_token([*first, *limited_links(range(1, machines), mbit)], every)
             try:
                 job.await_end()
                 _show_end(job, cells)
             finally:  # A job that fails at its end has these figures, too.
                 if len(job.steps(0)) > WARM_UP_STEPS + 1:
                     seconds = _step_seconds(job.steps(0))
-                    cells["of alone"] = f"{self._alone_seconds / seconds:.1%}"
+                    cells["of alone"] = f"{alone_seconds / seconds:.1%}"
                     self._show_training(job, cells, peaks, began, seconds)
                     _show_exchange(job, cells, mbit, seconds)
 
     def _show_training(self, job: Job, cells: dict[str, str], peaks: Peaks, began: float, step_seconds: float) -> None:
-        cells["tokens/s"] = f"{self._model.size.rows * self._model.size.length / step_seconds:.0f}"
+        cells["tokens/s"] = f"{self._training.tokens / step_seconds:.0f}"
         cells["host GB"] = " + ".join(f"{each / 1e9:.1f}" for each in peaks.memory)
+        cells["JVM GB"] = " + ".join(f"{each / 1e9:.1f}" for each in peaks.jvm_memory)
+        cells["JVM s"] = " + ".join(f"{each:.0f}" for each in peaks.jvm_seconds)
         cells["disk GB"] = f"{peaks.disk / 1e9:.1f}"
         cells["before s"] = f"{job.steps(0)[0] - began:.0f}"
 
 
 def _show_end(job: Job, cells: dict[str, str]) -> None:
-    cells["after s"] = f"{time.monotonic() - max(*job.steps(0), *job.steps(1)):.0f}"
+    last_step = max(each for number in job.commands for each in job.steps(number))
+    cells["after s"] = f"{time.monotonic() - last_step:.0f}"
     cells["GPU GB"] = f"{job.result(0).gpu_bytes / 1e9:.1f}"
 
 
@@ -135,20 +166,26 @@ def _show_exchange(job: Job, cells: dict[str, str], mbit: int, step_seconds: flo
     if first and second:
         steps = median(float(row["turn_steps"]) for row in first)
         cells["sync interval"] = f"{steps:.0f} steps, {steps * step_seconds:.1f} s"
-        windows = [float(row["window_s"]) for row in second]
-        cells["link's use"] = f"{fmean([float(row['sent_mbit_per_s']) for row in second], windows) / mbit:.0%}"
+        cells["pause"] = f"{1000 * (1 - _mean(first, 'train_share')) * steps * step_seconds:.0f} ms"
+        cells["link's use"] = f"{_mean(second, 'sent_mbit_per_s') / mbit:.0%}"
+
+
+def _mean(rows: list[dict[str, str]], column: str) -> float:
+    return fmean([float(row[column]) for row in rows], [float(row["window_s"]) for row in rows])
 
 
 def run(part: Part, rows: list[str]) -> Table:
     links = {model: [link for link in MBITS if f"{model}-{link}" in rows] for model in MODELS}
     names = [f"{model}-{side}" for model in MODELS if links[model] for side in ("alone", *links[model])]
     table, options = Table(part, names, COLUMNS), corpus.make(part, megabytes=10)
-    speeds = {name: Speed(part, TINY if part.is_tiny else model, options) for name, model in MODELS.items()}
+    alone: dict[str, float] = {}
     for name in names:
         model, side = name.split("-")
+        speed = Speed(part, (TINY if part.is_tiny else MODELS[model]).training(options))
         with table.row(name) as cells:
             if side == "alone":
-                speeds[model].alone(name, cells)
+                alone[model] = speed.alone(name, cells)
             else:
-                speeds[model].by_token(name, cells, MBITS[side])
+                require(model in alone, "the script alone has failed")
+                speed.by_token(name, cells, alone[model], MBITS[side])
     return table

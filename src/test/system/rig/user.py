@@ -52,6 +52,10 @@ class Command:
             family += [pid for pid, stat in stats.items() if stat[1:2] == [str(member)]]
         return family
 
+    def processor_seconds(self) -> float:
+        """Of the command's own process. 0 when that is gone."""
+        return sum(map(int, _stat(self.process.pid)[11:13])) / os.sysconf("SC_CLK_TCK")
+
     def signal_family(self, number: int) -> None:
         for pid in self.family():
             with suppress(ProcessLookupError):
