@@ -66,6 +66,29 @@ def test_all_processes_share_the_rows_and_end_with_one_model(new_run, order):
     )
 
 
+BROADCAST = """
+    import torch.distributed as dist
+    from laconic._channel import group
+
+    def tensors(seed):
+        torch.manual_seed(seed)
+        small = [torch.randn(16, 64) for _ in range(100)] + [torch.randn(5).bfloat16(), torch.randn(3, 4).t()]
+        return [*small, torch.randn(512, 512), torch.randn(512, 512).t()]
+
+    dist.init_process_group("gloo")
+    calls, broadcast, own = [], dist.broadcast, tensors(group.current.process)
+    dist.broadcast = lambda *arguments, **named: calls.append(1) or broadcast(*arguments, **named)
+    group.current.broadcast(own)
+    print(len(calls), all(map(torch.equal, own, tensors(0))), file=open("broadcasts", "a"), flush=True)
+    dist.destroy_process_group()
+"""
+
+
+def test_small_tensors_share_a_broadcast(new_run):
+    run = new_run(BROADCAST + script(), processes=2, forks_followers=True).start()
+    assert (run.folder / "broadcasts").read_text().splitlines() == ["4 True"] * 4
+
+
 PORTS = """
     import socket
     import torch.distributed as dist

@@ -19,7 +19,7 @@ import sys
 import tempfile
 import threading
 import time
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Iterator
 from contextlib import suppress
 from multiprocessing.connection import Connection, Pipe
 from queue import SimpleQueue
@@ -41,6 +41,9 @@ Afterwards the leader exits without a report.
 
 FOLLOWER = "import sys; sys.path[0] = sys.path[1]; from laconic.launch import main; main()"
 """The script's folder is not on the path until the script begins, because a file there may shadow a standard module."""
+
+SMALL_BYTES, BUCKET_BYTES = 1 << 19, 1 << 22
+"""Tensors of up to the first size share a broadcast of about the second size."""
 
 SIGNALS = 128
 """A shell adds this to the number of the signal that has killed a process."""
@@ -342,12 +345,31 @@ def _broadcast(tensors: Iterable[torch.Tensor]) -> None:
     import torch.distributed
 
     _last_broadcast.clear()
-    for tensor in tensors:
-        dense = tensor.detach().contiguous()
-        _last_broadcast.append(torch.distributed.broadcast(dense, 0, async_op=True))
+    for bucket in _buckets(each.detach() for each in tensors):
+        is_in_place = len(bucket) == 1 and bucket[0].is_contiguous()
+        flat = bucket[0] if is_in_place else torch.cat([each.reshape(-1) for each in bucket])
+        _last_broadcast.append(torch.distributed.broadcast(flat, 0, async_op=True))
         _last_broadcast[-1].wait()
-        if not tensor.is_contiguous():
-            tensor.detach().copy_(dense)
+        if current.process and not is_in_place:
+            parts = flat.split_with_sizes([each.numel() for each in bucket])
+            torch._foreach_copy_(bucket, [part.view(each.shape) for part, each in zip(parts, bucket)])
+
+
+def _buckets(tensors: Iterable[torch.Tensor]) -> Iterator[list[torch.Tensor]]:
+    """Joins the small tensors of one type and device, because a collective costs more than their copies."""
+    buckets: dict[tuple[torch.device, torch.dtype], tuple[list[torch.Tensor], int]] = {}
+    for tensor in tensors:
+        if tensor.nbytes > SMALL_BYTES:
+            yield [tensor]
+            continue
+        kind = tensor.device, tensor.dtype
+        bucket, size = buckets.pop(kind, ([], 0))
+        bucket.append(tensor)
+        if size + tensor.nbytes >= BUCKET_BYTES:
+            yield bucket
+        else:
+            buckets[kind] = bucket, size + tensor.nbytes
+    yield from (bucket for bucket, _ in buckets.values())
 
 
 def _torchrun_variables(size: int) -> dict[str, str]:
