@@ -34,7 +34,12 @@ final class Averaging {
     private static final int PARTS = 8;
 
     private static final int PART_MIN = 1 << 13;
-    private static final int PART_MAX = 1 << 19;
+    private static final int PART_USUAL = 1 << 19;
+
+    /** Each part costs two or three round trips. So a large model has longer parts, whose buffers take at most half a byte an entry. */
+    private static final int PARTS_OF_LARGE = 64;
+
+    private static final int PART_MAX = 1 << 21;
 
     /** The mean of so many peers' models in a part. */
     private record Mean(int peers, double[] values) {}
@@ -75,7 +80,8 @@ final class Averaging {
         model = node.half.state();
         counts = tree.counted().contains(node.peer) && !node.lacksModel;
         children = tree.children(node.peer);
-        int wanted = Math.max(PART_MIN, Math.min(PART_MAX, model.length() / PARTS + 1));
+        int longest = Math.clamp(model.length() / PARTS_OF_LARGE, PART_USUAL, PART_MAX);
+        int wanted = Math.clamp(model.length() / PARTS + 1, PART_MIN, longest);
         partLength = (wanted + Lattice.BLOCK - 1) / Lattice.BLOCK * Lattice.BLOCK;
         written = Stream.generate(PeerReply<float[]>::new)
                 .limit((model.length() - 1) / partLength + 1)

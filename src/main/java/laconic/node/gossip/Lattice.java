@@ -1,10 +1,14 @@
 package laconic.node.gossip;
 
 import java.util.Arrays;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.IntConsumer;
+import java.util.stream.IntStream;
 import laconic.compress.coding.BitReader;
 import laconic.compress.coding.DecodeException;
 import laconic.compress.coding.Sink;
 import laconic.compress.coding.Source;
+import laconic.math.ParallelPasses;
 
 /**
  * Rounds a part of a model to whole multiples of a step, and encodes the multiples. Each block has a step of its own.
@@ -18,6 +22,9 @@ import laconic.compress.coding.Source;
 record Lattice(double[] values, float[] steps) {
 
     static final int BLOCK = 512;
+
+    /** The blocks of a <b>piece</b>. Each piece's code begins with its length, so that all cores can encode and decode. */
+    private static final int PIECE = ParallelPasses.LENGTH / BLOCK;
 
     private static final int LENGTH_BITS = 6;
 
@@ -61,10 +68,25 @@ record Lattice(double[] values, float[] steps) {
         return (long) Math.rint(value / step);
     }
 
-    /** Each block has its step, and then a Rice code. The values may have been rounded to float32 meanwhile. */
+    private static void eachPiece(int pieces, IntConsumer work) {
+        ParallelPasses.each(pieces, 1, (from, to) -> IntStream.range(from, to).forEach(work));
+    }
+
+    /** The values may have been rounded to float32 meanwhile. */
     void encode(double[] reference, Sink out) {
+        Sink[] pieces = new Sink[Math.ceilDiv(steps.length, PIECE)];
+        eachPiece(pieces.length, piece -> pieces[piece] = encodePiece(piece, reference));
+        for (Sink piece : pieces) {
+            out.varint(piece.position());
+            out.append(piece);
+        }
+    }
+
+    /** Each block has its step, and then a Rice code. */
+    private Sink encodePiece(int piece, double[] reference) {
+        Sink out = new Sink();
         long[] codes = new long[BLOCK];
-        for (int block = 0; block < steps.length; block++) {
+        for (int block = piece * PIECE; block < Math.min(steps.length, (piece + 1) * PIECE); block++) {
             float step = steps[block];
             out.bits(Float.floatToRawIntBits(step), Integer.SIZE);
             if (step == 0) {
@@ -86,6 +108,7 @@ record Lattice(double[] values, float[] steps) {
             }
         }
         out.align();
+        return out;
     }
 
     private static void writeLow(long bits, int count, Sink out) {
@@ -97,9 +120,31 @@ record Lattice(double[] values, float[] steps) {
 
     /** @param values the reference, which the decoded values replace */
     static Lattice decode(double[] values, Source source) throws DecodeException {
+        Lattice lattice = new Lattice(values, new float[blocks(values.length)]);
+        Source[] pieces = new Source[Math.ceilDiv(lattice.steps.length, PIECE)];
+        for (int piece = 0; piece < pieces.length; piece++) {
+            int length = source.varint();
+            source.require(length);
+            pieces[piece] = source.here();
+            source.position(source.position() + length);
+        }
+        AtomicReference<DecodeException> error = new AtomicReference<>();
+        eachPiece(pieces.length, piece -> {
+            try {
+                lattice.decodePiece(piece, pieces[piece]);
+            } catch (DecodeException e) {
+                error.set(e);
+            }
+        });
+        if (error.get() != null) {
+            throw error.get();
+        }
+        return lattice;
+    }
+
+    private void decodePiece(int piece, Source source) throws DecodeException {
         BitReader in = new BitReader(source);
-        float[] steps = new float[blocks(values.length)];
-        for (int block = 0; block < steps.length; block++) {
+        for (int block = piece * PIECE; block < Math.min(steps.length, (piece + 1) * PIECE); block++) {
             float step = Float.intBitsToFloat(in.bits(Integer.SIZE));
             if (!(step >= 0 && Float.isFinite(step))) {
                 throw new DecodeException("a part of a mean with the step " + step);
@@ -118,7 +163,6 @@ record Lattice(double[] values, float[] steps) {
             }
         }
         in.close(source);
-        return new Lattice(values, steps);
     }
 
     private static long readLow(int count, BitReader in) throws DecodeException {

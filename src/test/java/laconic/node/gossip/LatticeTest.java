@@ -1,6 +1,7 @@
 package laconic.node.gossip;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 
 import java.util.Arrays;
@@ -67,6 +68,21 @@ class LatticeTest {
             assertThat(received.values()).containsExactly(sent.values());
             assertThat(IntStream.range(0, values.length)).allMatch(j -> values[j] != 0 || sent.values()[j] == 0);
         }
+    }
+
+    @Test
+    void aPartOfManyPiecesArrivesWholeOrNotAtAll() throws DecodeException {
+        double[] reference = around(new double[5 * 65_536 + 7], 1);
+        Lattice sent = Lattice.round(around(reference, 0.01), reference, 1 / 3.0, true);
+        byte[] bytes = encoded(sent, reference);
+
+        Lattice received = Lattice.decode(reference.clone(), new Source(bytes));
+
+        assertThat(received.values()).isEqualTo(sent.values());
+        assertThatThrownBy(() -> Lattice.decode(reference, new Source(Arrays.copyOf(bytes, bytes.length - 1))))
+                .isInstanceOf(DecodeException.class);
+        Arrays.fill(bytes, 3, 7, (byte) -1); // The first step follows a length of three bytes, and becomes a NaN.
+        assertThatThrownBy(() -> Lattice.decode(reference, new Source(bytes))).hasMessageContaining("the step NaN");
     }
 
     @Test
