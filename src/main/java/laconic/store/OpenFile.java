@@ -10,6 +10,8 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
 import laconic.compress.coding.Chunks;
 
 /**
@@ -21,7 +23,10 @@ public final class OpenFile implements Chunks.Spool {
     /** Bytes that are read or written at a time: the JDK copies them to a buffer outside the heap. */
     private static final int BLOCK_BYTES = 1 << 18;
 
-    private final FileChannel channel;
+    /** A read holds the read lock, so that {@link #replaceBy} closes no channel under it. */
+    private final ReadWriteLock replacing = new ReentrantReadWriteLock();
+
+    private FileChannel channel;
     private final List<Chunks.Chunk> appended = new ArrayList<>();
     private long end;
 
@@ -72,6 +77,22 @@ public final class OpenFile implements Chunks.Spool {
         }
     }
 
+    /**
+     * Frees a temporary file that gets no more bytes, and reads an equal file from now on. Does nothing if that file is on another disk,
+     * which may be slow or may hang.
+     */
+    public void replaceBy(Path equal) throws IOException {
+        if (!Files.getFileStore(equal).equals(Files.getFileStore(TemporaryFolder.onDisk()))) {
+            return;
+        }
+        FileChannel opened = FileChannel.open(equal, StandardOpenOption.READ);
+        FileChannel replaced = channel;
+        replacing.writeLock().lock();
+        channel = opened;
+        replacing.writeLock().unlock();
+        replaced.close();
+    }
+
     void close() {
         try {
             channel.close();
@@ -107,6 +128,7 @@ public final class OpenFile implements Chunks.Spool {
 
     /** Fills the rest of a buffer. */
     public void read(long position, ByteBuffer into) {
+        replacing.readLock().lock();
         try {
             for (long at = position; into.hasRemaining(); ) {
                 int count = channel.read(into, at);
@@ -117,6 +139,8 @@ public final class OpenFile implements Chunks.Spool {
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
+        } finally {
+            replacing.readLock().unlock();
         }
     }
 }

@@ -26,12 +26,20 @@ record StoredStart(Path folder, int dimension, Precision precision, int range) {
         return folder.resolve("start");
     }
 
-    /** Does nothing if the file has these values. */
+    /** Writes the file unless it has these values. The vector then needs no file of its own. */
     void write(StoredVector start) {
-        if (Files.exists(file())) {
-            if (has(start)) {
-                return;
+        try {
+            if (has(start) || replace(start)) {
+                start.share(file());
             }
+        } catch (IOException e) {
+            LOG.debug("the initial model stays in the temporary folder, too: {}", e.toString());
+        }
+    }
+
+    /** Returns whether the file is written. */
+    private boolean replace(StoredVector start) {
+        if (Files.exists(file())) {
             DamagedFiles.name(file());
         }
         Path aside = folder.resolve("start-" + ProcessHandle.current().pid() + ".new");
@@ -42,12 +50,14 @@ record StoredStart(Path folder, int dimension, Precision precision, int range) {
                 }
             }
             Files.move(aside, file(), StandardCopyOption.ATOMIC_MOVE);
+            return true;
         } catch (IOException e) {
             aside.toFile().delete();
             LOG.info(
                     "the initial model cannot be kept in {}, so only a script that builds it can continue the run: {}",
                     folder,
                     e.toString());
+            return false;
         }
     }
 

@@ -1,7 +1,9 @@
 package laconic.script.vector;
 
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.nio.file.Path;
 import laconic.math.Kernels;
 import laconic.math.ParallelPasses;
 import laconic.math.Ranges;
@@ -81,6 +83,13 @@ public final class StoredVector {
     /** This vector in the pieces that {@link #append} takes. */
     public LoopRequest.Bulk encoded() {
         return RemoteCalls.vector(length, precision.bytes(), it -> precision.encode(values(), it.from(), it.length()));
+    }
+
+    /** As {@link OpenFile#replaceBy}, for a file that has {@link #encoded}. */
+    public void share(Path equal) throws IOException {
+        if (file != null) {
+            file.replaceBy(equal);
+        }
     }
 
     /** A view of this vector. */

@@ -2,6 +2,9 @@ package laconic.script.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Random;
 import java.util.function.Predicate;
@@ -31,5 +34,23 @@ class StoredStartTest {
             stored.write(start);
             assertThat(folder.resolve("start")).hasBinaryContent(values);
         });
+    }
+
+    @Test
+    void aVectorReadsTheStoredFileAndOutlivesItsRemoval() throws Exception {
+        StoredVector start = new StoredVector(2, 1, Precision.FLOAT32).append(encoded(1, 2));
+        new StoredStart(folder, 2, Precision.FLOAT32, 1).write(start);
+        float[] values = new float[2];
+
+        Files.write(folder.resolve("start"), encoded(3, 4));
+        Files.delete(folder.resolve("start"));
+        start.values().read(0, 2, values, 0);
+
+        assertThat(values).containsExactly(3, 4);
+    }
+
+    private static byte[] encoded(float first, float second) {
+        ByteBuffer bytes = ByteBuffer.allocate(2 * Float.BYTES).order(ByteOrder.LITTLE_ENDIAN);
+        return bytes.putFloat(first).putFloat(second).array();
     }
 }
