@@ -25,6 +25,9 @@ WARM_UP_STEPS = 5
 ALONE_SECONDS = 6
 SAMPLE_SECONDS = 0.5
 
+WITHOUT_LAST_STATE = "--set", "keep.state=false"
+"""That state takes 12 bytes a parameter on each machine. Without it the large GPT fits a disk of 64 GB."""
+
 
 class Training(NamedTuple):
     script: tuple[str, ...]  # without `--steps`
@@ -187,5 +190,5 @@ def run(part: Part, rows: list[str]) -> Table:
                 alone[model] = speed.alone(name, cells)
             else:
                 require(model in alone, "the script alone has failed")
-                speed.by_token(name, cells, alone[model], MBITS[side])
+                speed.by_token(name, cells, alone[model], MBITS[side], first=WITHOUT_LAST_STATE)
     return table

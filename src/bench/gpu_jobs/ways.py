@@ -8,7 +8,7 @@ from gpu_jobs.part import Part
 from gpu_jobs.speed import Speed, Training
 from gpu_jobs.table import Table
 
-TRAINING_SECONDS, ALONE_SECONDS, JOB_SECONDS = 12, 1.5, 120
+TRAINING_SECONDS, ALONE_SECONDS, JOB_SECONDS = 12, 1.5, 90
 
 
 class Way(NamedTuple):
@@ -35,7 +35,7 @@ WAYS = {
     "own-data": Way(("--own-data",)),
     "ring": Way(first=("--gossip", "ring"), machines=3),
 }
-SIZES = {"3M": Size(128, 16, 0.025, 10), "50M": Size(512, 16, 0.15, 50)}
+SIZES = {"3M": Size(128, 16, 0.025, 10), "30M": Size(384, 17, 0.15, 50)}
 ROWS = [f"{way}-{size}" for size in SIZES for way in WAYS]
 COLUMNS = ["of alone", "pause", "sync interval", "link's use", "JVM s", "JVM GB", "disk GB", "before s", "after s"]
 

@@ -63,6 +63,10 @@ def test_a_part_passes_at_the_tiny_size(node, without_java, part):
         assert "Python 3.12" in logs.extractfile(f"{part}/table.txt").read().decode()
 
 
+def test_a_way_passes_without_a_gpu(node, without_java):
+    assert without_java(node, "python3", "laconic-gpu.py", "ways", "--only", "loop-3M").returncode == 0
+
+
 def test_the_demonstration_ends_with_its_table(node, without_java):
     assert without_java(node, "python3", "laconic-gpu.py", "unpack").returncode == 0
     done = without_java(node, "laconic-gpu/laconic", "try")
