@@ -34,6 +34,8 @@ for flag in "bfloat16", "lora", "own-data":
     parser.add_argument(f"--{flag}", action="store_true")
 args = parser.parse_args()
 processes, machines = int(os.environ.get("WORLD_SIZE", "1")), 2 if args.own_data else 1
+own_seed = zlib.crc32(os.getcwdb())
+"""Each machine has updates of its own, and with `--own-data` rows of its own."""
 sharing: dict[str, Any] = {"data": "own"} if args.own_data else {"pace": "own"}
 
 
@@ -63,7 +65,7 @@ class Moving(torch.optim.AdamW):
     def __init__(self, model: Model) -> None:
         self._moved = [each for each in model.parameters() if each.requires_grad]
         super().__init__(self._moved, 1e-3)
-        torch.manual_seed(zlib.crc32(os.getcwdb()))  # Each machine has updates of its own.
+        torch.manual_seed(own_seed)
         self._noise = torch.randn(max(map(torch.numel, self._moved)) + OFFSETS).mul_(1e-3).to(self._moved[0])
         self._steps = 0
         self._has_gpu = DEVICE == "cuda" and not os.path.exists(record.LIGHT) and os.environ.get("RANK", "0") == "0"
@@ -140,6 +142,7 @@ def under_lightning() -> None:
 
 
 recorder, model = record.Recorder(0), Model().to(DEVICE)
+torch.manual_seed(own_seed if args.own_data else 1)
 rows = [{"rows": each, "labels": torch.ones(4, dtype=torch.long)} for each in torch.randn(100, 8)]
 data = [rows[k % len(rows)] for k in range(args.steps * ROWS * processes // machines)]
 optimizer = Moving(model)
