@@ -1,8 +1,8 @@
 """A stand-in for CUDA: after `install`, `.to("cuda:1")` gives a tensor that holds CPU values and reports that device.
 
-Such a tensor refuses what CUDA refuses. Each wait for the device is counted, and so is pinned memory. An asynchronous
-download holds NaN until its device is synchronised. The device belongs to a tensor's storage, so views and parameters
-share it.
+Such a tensor refuses what CUDA refuses. Each wait for the device is counted, and so are copies and pinned memory. The
+device belongs to a tensor's storage, so views and parameters share it. Kernels run at once, but asynchronous copies
+land late, as `gpu_streams` describes.
 
 With REAL_GPU=1 nothing is installed, and the same calls reach real GPUs. Only `test_device.py` is meant for that.
 """
@@ -12,13 +12,15 @@ import os
 import threading
 import traceback
 from contextlib import contextmanager
-from functools import partial
 from types import SimpleNamespace
 from unittest import mock
 
 import torch
+from gpu_streams import BACKWARD_TICKS, Copy, Event, Stream
 from torch.multiprocessing.reductions import StorageWeakRef
 from torch.overrides import TorchFunctionMode
+
+from laconic import _device
 
 IS_REAL = os.environ.get("REAL_GPU") == "1"
 COUNT = 8
@@ -27,6 +29,9 @@ HOST = torch.device("cpu")
 READS = {"item", "tolist", "equal", "allclose", "is_nonzero", "nonzero", "masked_select", "unique"}
 READS |= {f"__{name}__" for name in ("bool", "int", "float", "index", "format", "repr", "contains")}
 """Calls whose result the host needs, or its size."""
+
+VIEWS = {"view", "reshape", "detach", "split", "narrow", "__getitem__", "flatten", "view_as_real", "empty"}
+"""Calls that need no kernel."""
 
 DRAWS = {"rand", "randn", "randint", "randperm"}
 UNCHECKED = {"_has_compatible_shallow_copy_type", "data", "view_as", "expand_as", "reshape_as", "_parse_to", "device"}
@@ -42,7 +47,12 @@ class Gpus(TorchFunctionMode):
         self.used = set()  # the indexes of the devices that have held a tensor
         self.now = self.queued = 0.0  # a clock, and the seconds of work by which the next wait advances it
         self._storages = {}  # A weak reference keeps a storage's address from being used again.
-        self._downloads, self._pinned = [], []
+        self.ticks = 0  # the clock of events
+        self.lag = 2  # the backward passes by which the devices are behind the host
+        self.streams = [Stream(self, index, computes=True) for index in range(COUNT)]  # Side streams follow.
+        self._owner = threading.current_thread()
+        self._written = {}  # by storage: the tick of the compute stream's last write
+        self._pinned, self._pinned_storages = [], {}
         self._generators = [torch.Generator() for _ in range(COUNT)]
         self.take_counts()
 
@@ -54,32 +64,61 @@ class Gpus(TorchFunctionMode):
     def select(self, device):
         self._thread.current = self._named(device).index
 
+    def current_stream(self, device=None):
+        index = self._named(device).index
+        return vars(self._thread).get(index, self.streams[index])
+
+    def _new_stream(self, device=None):
+        self.streams.append(Stream(self, self._named(device).index))
+        return self.streams[-1]
+
     @contextmanager
     def _in_stream(self, stream):
-        before = self.current
+        before, former = self.current, self.current_stream(stream.device)
         self.select(stream.device)
+        vars(self._thread)[stream.device.index] = stream
         try:
             yield
         finally:
+            vars(self._thread)[stream.device.index] = former
             self.select(before)
 
     def take_counts(self):
-        """Since the last call: the place of each wait, the bytes downloaded, and the most bytes pinned for each
-        direction."""
+        """What has happened since the last call.
+
+        waits: the place of each wait of the script's thread for a device. stalls: the place of each copy to or from the
+        host that a compute stream has to wait for. stacks: the callers of both. downloaded, uploaded: bytes.
+        pinned_down, pinned_up: the most bytes pinned for each direction. kernels: the calls that compute on a device.
+        """
         counts = getattr(self, "_counts", None)
-        self._counts = {"waits": [], "downloaded": 0, "pinned_down": 0, "pinned_up": 0}
+        numbers = dict.fromkeys(("downloaded", "uploaded", "pinned_down", "pinned_up", "kernels"), 0)
+        self._counts = {"waits": [], "stalls": [], "stacks": [], **numbers}
         return counts
 
+    def note(self, kind):
+        """Counts one of the `waits` or `stalls`. Other threads may wait."""
+        if threading.current_thread() is not self._owner:
+            return
+        callers = [
+            (os.path.basename(frame.f_code.co_filename), frame.f_code.co_name, line)
+            for frame, line in traceback.walk_stack(inspect.currentframe())
+            if frame.f_globals.get("__name__") not in (__name__, Stream.__module__)
+        ]
+        self._counts[kind].append("{} {}".format(*callers[0]))
+        self._counts["stacks"].append(f"{kind}: " + " < ".join("{} {}:{}".format(*each) for each in callers[:8]))
+        if kind == "waits":
+            self.now, self.queued = self.now + self.queued, 0.0
+            self._pinned = [each for each in self._pinned if each[0] == "pinned_down" or not each[2].expired()]
+
     def synchronize(self, device=None):
-        device = self._named(device)
-        caller = next(each for each in reversed(traceback.extract_stack(limit=12)) if each.filename != __file__)
-        self._counts["waits"].append(f"{os.path.basename(caller.filename)} {caller.name}")
-        self.now, self.queued = self.now + self.queued, 0.0
-        with torch._C.DisableTorchFunction():
-            for _, target, values in [each for each in self._downloads if each[0] == device]:
-                target.data.copy_(values)
-        self._downloads = [each for each in self._downloads if each[0] != device]
-        self._pinned = [each for each in self._pinned if each[0] == "pinned_down" or not each[2].expired()]
+        """Waits for the device's current stream."""
+        self.current_stream(device).synchronize()
+
+    def _synchronize_all(self, device=None):
+        self.synchronize(device)
+        for stream in self.streams:
+            if stream.device == self._named(device):
+                stream.record_event().complete()
 
     def _named(self, device):
         device = torch.device("cuda", device) if isinstance(device, int) else torch.device(device or "cuda")
@@ -100,14 +139,25 @@ class Gpus(TorchFunctionMode):
 
     def _pin(self, tensor, direction):
         """An upload may use its memory until the next wait. A download's is free with its tensor."""
+        storage = StorageWeakRef(tensor.untyped_storage())
+        self._pinned_storages[storage.cdata] = storage
         self._pinned = [each for each in self._pinned if each[0] == "pinned_up" or not each[2].expired()]
-        self._pinned.append(
-            (direction, tensor.numel() * tensor.element_size(), StorageWeakRef(tensor.untyped_storage()))
-        )
+        self._pinned.append((direction, tensor.numel() * tensor.element_size(), storage))
         self._counts[direction] = max(
             self._counts[direction], sum(size for kind, size, _ in self._pinned if kind == direction)
         )
         return tensor
+
+    def _is_pinned(self, tensor):
+        return tensor.layout == torch.strided and tensor.untyped_storage()._cdata in self._pinned_storages
+
+    def _run_kernel(self, device, written):
+        self.ticks += 1
+        self._counts["kernels"] += 1
+        if self.current_stream(device).computes:
+            for each in written:
+                if each.layout == torch.strided:
+                    self._written[each.untyped_storage()._cdata] = self.ticks
 
     def __torch_function__(self, function, types, args=(), kwargs=None):
         name, kwargs = getattr(function, "__name__", ""), dict(kwargs or {})
@@ -120,12 +170,19 @@ class Gpus(TorchFunctionMode):
             if self._device(args[0]) != HOST:
                 raise RuntimeError("only dense CPU tensors can be pinned")
             return self._pin(args[0].clone(), "pinned_up")
+        if name == "is_pinned":
+            return self._is_pinned(args[0])
+        if kwargs.pop("pin_memory", False):
+            return self._pin(function(*args, **kwargs), "pinned_down")
+        if name == "backward":
+            self.ticks += BACKWARD_TICKS
         if name in UNCHECKED:
             return function(*args, **kwargs)
         tensors = _tensors([*args, *kwargs.values()])
         if name in ("copy_", "__setitem__") and len(tensors) == 2 and tensors[1] is args[-1 if name != "copy_" else 1]:
-            self._count_copy(tensors[1], self._device(tensors[0]), waits=not kwargs.get("non_blocking"))
-            return function(*args, **kwargs)
+            function(*args, **kwargs)
+            self._copied(tensors[1], tensors[0], kwargs.get("non_blocking", False))
+            return tensors[0] if name == "copy_" else None
         device = self._common_device(name, tensors)
         if device != HOST and name in ("numpy", "__array__"):
             raise TypeError(f"can't convert {device} device type tensor to numpy")
@@ -143,6 +200,8 @@ class Gpus(TorchFunctionMode):
         for each in _tensors([result]) if device != HOST else ():
             if not any(each is given for given in tensors):
                 self._place(each.untyped_storage(), device)
+        if device != HOST and name not in VIEWS and (written := _tensors([result])):
+            self._run_kernel(device, written)
         return result
 
     def _attribute(self, getter, tensor):
@@ -184,21 +243,33 @@ class Gpus(TorchFunctionMode):
         )
         self._place(result.untyped_storage(), device)
         if device == HOST != source and asynchronous:
-            self._counts["downloaded"] += result.numel() * result.element_size()
-            self._downloads.append((source, result, result.clone()))
-            self._pin(result, "pinned_down").data.fill_(float("nan") if result.is_floating_point() else 77)
-        else:
-            self._count_copy(tensor, device, waits=not asynchronous)
+            self._pin(result, "pinned_down")
+        if result is not tensor:
+            self._copied(tensor, result, asynchronous)
         return result
 
-    def _count_copy(self, tensor, device, waits):
-        """A download into memory that is not pinned always waits."""
-        source = self._device(tensor)
-        if device == HOST != source:
-            self._counts["downloaded"] += tensor.numel() * tensor.element_size()
-            self.synchronize(source)
-        elif source == HOST and device.type == "cuda" and waits:
-            self.synchronize(device)
+    def _copied(self, source, target, asynchronous):
+        """Counts a copy that has been made, and takes it back if it lands late.
+
+        A download into memory that is not pinned always waits. An upload from such memory may.
+        """
+        origin, goal = self._device(source), self._device(target)
+        if (origin == HOST) == (goal == HOST) or "cuda" not in (origin.type, goal.type):
+            if goal != HOST:
+                self._run_kernel(goal, [target])
+            return
+        is_upload = origin == HOST
+        stream = self.current_stream(goal if is_upload else origin)
+        self._counts["uploaded" if is_upload else "downloaded"] += source.numel() * source.element_size()
+        if not asynchronous or not (is_upload or self._is_pinned(target)):
+            stream.synchronize()
+            return
+        if stream.computes:
+            self.note("stalls")
+        if is_upload and (stream.computes or not self._is_pinned(source)):
+            return
+        is_ready = stream.computes or self._written.get(source.untyped_storage()._cdata, 0) <= stream.seen
+        stream.copies.append(Copy(source, target, is_upload, is_ready, reads_now=stream.computes))
 
     def location(self, storage):
         """For `torch.save`."""
@@ -226,12 +297,15 @@ class Gpus(TorchFunctionMode):
             "device_count": lambda: COUNT,
             "current_device": lambda: self.current,
             "set_device": self.select,
-            "synchronize": self.synchronize,
-            "current_stream": lambda device=None: SimpleNamespace(synchronize=partial(self.synchronize, device)),
-            "default_stream": lambda device: device,
-            "Stream": lambda device: SimpleNamespace(device=device, wait_stream=self.synchronize),
+            "synchronize": self._synchronize_all,
+            "current_stream": self.current_stream,
+            "default_stream": lambda device=None: self.streams[self._named(device).index],
+            "Stream": self._new_stream,
+            "Event": lambda **_: Event(self),
             "stream": self._in_stream,
             "max_memory_reserved": lambda device: int(device in self.used),
+            "memory_reserved": lambda device: 0,
+            "max_memory_allocated": lambda device: 0,
             "get_device_name": lambda device=None: "Stand-in",
             "get_device_properties": lambda device: SimpleNamespace(
                 name="Stand-in", uuid=f"GPU-{self._named(device).index}"
@@ -262,9 +336,11 @@ def installed(current=0):
         return
     gpus, registry = Gpus(), torch.serialization._package_registry
     gpus.select(current)
+    _device._side_stream.cache_clear()
     # A build for CUDA would take `is_available` at its word, and its optimizers would ask the real driver.
     no_driver = mock.patch.object(torch.accelerator, "current_accelerator", lambda check_available=False: None)
-    with mock.patch.multiple(torch.cuda, **gpus.functions()), no_driver, gpus:
+    any_stream = mock.patch.object(torch.Tensor, "record_stream", lambda *_: None)
+    with mock.patch.multiple(torch.cuda, **gpus.functions()), no_driver, any_stream, gpus:
         registry.insert(0, (0, gpus.location, gpus.restored))
         try:
             yield gpus

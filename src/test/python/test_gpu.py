@@ -58,7 +58,37 @@ def test_the_stand_in_counts_each_wait_and_downloads_only_by_then(gpus):
     assert [x.sum().item(), bool(x.any()), x.tolist(), x.cpu().tolist(), later.tolist()] == [3, True, *[[1, 1, 1]] * 3]
     x.copy_(later)
     counts = gpus.take_counts()
-    assert len(counts.pop("waits")) == 6 and counts == {"downloaded": 24, "pinned_down": 12, "pinned_up": 0}
+    assert len(counts["waits"]) == 6 and len(counts["stalls"]) == 1 and len(counts["stacks"]) == 7
+    assert [counts[name] for name in ("downloaded", "uploaded", "pinned_down", "pinned_up")] == [24, 12, 12, 0]
+
+
+@pytest.mark.parametrize("mistake", ["", "no wait for the kernel", "overwrites the source", "reads too early"])
+def test_a_copy_on_a_side_stream_of_the_stand_in_is_right_only_with_its_waits(gpus, mistake):
+    x, side = torch.ones(3, device="cuda:1") + 1, torch.cuda.Stream("cuda:1")
+    if mistake != "no wait for the kernel":
+        side.wait_stream(torch.cuda.current_stream("cuda:1"))
+    with torch.cuda.stream(side):
+        later = x.to("cpu", non_blocking=True)
+    event = side.record_event()
+    if mistake == "overwrites the source":
+        x += 1
+    for _ in range(gpus.lag - (mistake == "reads too early")):
+        torch.ones((), requires_grad=True).backward()
+    assert event.query() == (mistake != "reads too early")
+    assert (later.tolist() == [2, 2, 2]) == (not mistake) and not gpus.take_counts()["stacks"]
+
+
+def test_staged_downloads_have_the_values_of_their_start_and_wait_for_nothing(gpus):
+    tensors = [torch.full((2, 1), each, device="cuda:1") for each in (1.0, 2, 3.0)]
+    downloads, found = _device.StagedDownloads(), []
+    for each in tensors:
+        downloads.add(each, lambda values: found.append(values.tolist()))
+    downloads.start()
+    while not downloads.has_landed():
+        tensors[0] += _device.upload(torch.ones(2, 1), tensors[0].device, pin=True)
+    downloads.wait()
+    assert found == [[[1], [1]], [[2], [2]], [[3], [3]]] and not gpus.take_counts()["stacks"]
+    assert tensors[0].min() > 1
 
 
 def test_the_stand_in_loads_a_tensor_where_it_was_saved(gpus):

@@ -8,8 +8,8 @@ from __future__ import annotations
 import socket
 import threading
 from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
-from contextlib import AbstractContextManager, ExitStack, contextmanager, nullcontext
-from functools import partial
+from contextlib import AbstractContextManager, ExitStack, contextmanager, nullcontext, suppress
+from functools import cache, partial
 from typing import Any
 
 import torch
@@ -95,11 +95,25 @@ def clone(tensor: torch.Tensor) -> torch.Tensor:
 def upload(values: torch.Tensor, device: torch.device, pin: bool = False) -> torch.Tensor:
     """The values on a device. The caller may overwrite them at once.
 
-    pin: whether to copy them through pinned memory, so that the call returns while the GPU is busy.
+    pin: whether they travel through pinned memory and on a side stream. The call then returns while the GPU is busy,
+    and they travel while the GPU works off its queue.
     """
     if device.type != "cuda" or not is_on_host(values):
         return values.to(device)
-    return (values.pin_memory() if pin else values).to(device, non_blocking=True)
+    if not pin:
+        return values.to(device, non_blocking=True)
+    side, computing = _side_stream(device, "up"), torch.cuda.current_stream(device)
+    with torch.cuda.stream(side):
+        uploaded = values.pin_memory().to(device, non_blocking=True)
+    computing.wait_stream(side)
+    uploaded.record_stream(computing)
+    return uploaded
+
+
+@cache
+def _side_stream(device: torch.device, direction: str) -> torch.cuda.Stream:
+    """A download waits for the script's kernels, and an upload must not queue behind it."""
+    return torch.cuda.Stream(device)  # type: ignore[no-untyped-call]
 
 
 class Downloads:
@@ -140,6 +154,76 @@ class Downloads:
         pending, self._pending, self._bytes, self._devices, self._waiting = self._pending, [], 0, set(), None
         for values, use in pending:
             use(to_host(values))
+
+
+class StagedDownloads(Downloads):
+    """Copies tensors within their GPUs, and from there to the host on a side stream. Nothing waits for them.
+
+    Call `add` for each tensor, and then `start`. The script may then train on. Once `has_landed` is true, `wait` is
+    free, and calls each `use` with the values as of `start`. For other accelerators, and for more than `PINNED_BYTES`,
+    `start` waits.
+    """
+
+    def __init__(self) -> None:
+        super().__init__()
+        self._added: list[tuple[torch.Tensor, Callable[[torch.Tensor], object]]] = []
+        self._events: list[torch.cuda.Event] = []
+        self._staged: list[torch.Tensor] = []  # The side stream still reads them.
+
+    def add(self, tensor: torch.Tensor, use: Callable[[torch.Tensor], object]) -> None:
+        """The tensor must keep its values until `start`. If it is on the host, `use` is called now."""
+        if is_on_host(tensor):
+            use(tensor)
+        else:
+            self._added.append((tensor.detach(), use))
+
+    def start(self) -> None:
+        added, self._added = self._added, []
+        tensors = [tensor for tensor, _ in added]
+        suits = all(each.device.type == "cuda" and is_plain(each) for each in tensors if each.numel())
+        if suits and sum(each.nbytes for each in tensors) <= PINNED_BYTES:
+            with suppress(torch.cuda.OutOfMemoryError):
+                self._pending += zip(self._send(tensors), (use for _, use in added))
+                return
+        at_once = Downloads()
+        for tensor, use in added:
+            at_once.add(tensor, use)
+        at_once.wait()
+
+    def _send(self, tensors: list[torch.Tensor]) -> list[torch.Tensor]:
+        """Returns the places on the host. It takes one kernel and one transfer for each device and type."""
+        kinds: dict[tuple[torch.device, torch.dtype], list[int]] = {}
+        for index, tensor in enumerate(tensors):
+            kinds.setdefault((tensor.device, tensor.dtype), []).append(index)
+        places = {}
+        for indexes in kinds.values():
+            staged = torch.cat([tensors[index].reshape(-1) for index in indexes])
+            parts = self._leave(staged).split([tensors[index].numel() for index in indexes])
+            places.update({index: part.view(tensors[index].shape) for index, part in zip(indexes, parts)})
+        return [places[index] for index in range(len(tensors))]
+
+    def _leave(self, staged: torch.Tensor) -> torch.Tensor:
+        side = _side_stream(staged.device, "down")
+        side.wait_stream(torch.cuda.current_stream(staged.device))
+        with torch.cuda.stream(side):
+            place = staged.to("cpu", non_blocking=True)
+        self._events.append(side.record_event())  # type: ignore[no-untyped-call]
+        self._staged.append(staged)
+        return place
+
+    def has_landed(self) -> bool:
+        """Never waits. The processes of a group may get different answers."""
+        self.start()
+        return all(event.query() for event in self._events)  # type: ignore[no-untyped-call]
+
+    def wait(self) -> None:
+        """Waits for these copies, and not for the kernels that came after `start`."""
+        self.start()
+        for event in self._events:
+            event.synchronize()
+        pending, self._pending, self._events, self._staged = self._pending, [], [], []
+        for values, use in pending:
+            use(values)
 
 
 def load(
