@@ -6,10 +6,15 @@ reads its source only then, and reads NaN unless it has waited for the kernel th
 gives a wrong result.
 """
 
+import threading
+
 import torch
 
 BACKWARD_TICKS, QUERY_TICKS = 2000, 100
 """A kernel takes one tick."""
+
+_lock = threading.RLock()
+"""A second thread may wait for an event. It does not wait long: the event completes at once."""
 
 
 class Copy:
@@ -25,16 +30,16 @@ class Copy:
             self.read()
 
     def read(self):
-        if not self._is_read:
-            with torch._C.DisableTorchFunction():
+        with _lock, torch._C.DisableTorchFunction():
+            if not self._is_read:
                 self._source, self._is_read = self._source.clone(), True
 
     def land(self):
-        if not self.has_landed:
-            with torch._C.DisableTorchFunction():
+        with _lock, torch._C.DisableTorchFunction():
+            if not self.has_landed:
                 self._target.data.copy_(self._source)
-            self._source = self._target = None
-            self._is_read = self.has_landed = True
+                self._source = self._target = None
+                self._is_read = self.has_landed = True
 
 
 class Stream:

@@ -20,9 +20,11 @@ def set_rate(group, rate):
 def test_only_a_far_higher_rate_is_kept_from_the_state(kind, later, saved):
     optimizer, rates = torch.optim.SGD([torch.zeros(1, requires_grad=True)], lr=kind(0.25)), HealthyRates()
     rates.after_step(optimizer)
-    rates.on_report(is_healthy=True)
+    rates.collect()
     set_rate(optimizer.param_groups[0], later)
-    rates.after_step(optimizer)
+    rates.after_step(optimizer)  # while the first report travels
+    rates.on_report(is_healthy=True)
+    rates.collect()
     rates.on_report(is_healthy=False)
     states = {"sgd": optimizer.state_dict()}
 

@@ -150,7 +150,7 @@ def test_what_the_loop_logs_goes_with_its_update(finished):
 def test_a_position_is_logged_without_a_rate():
     logged = LoggedMetrics()
     logged.add({"epoch": 3, "train/global_step": 40, "tokens_per_step": 512}, step=40)
-    assert [*logged.take()] == ["tokens_per_step_per_s"]
+    assert [*logged.close()()] == ["tokens_per_step_per_s"]
     assert logged.numbers.take()["epoch"] == [[40, 3, 1]]
 
 
@@ -161,7 +161,7 @@ def test_a_rate_is_that_of_many_rounds(monkeypatch):
     rates = []
     for _ in range(3):
         logged.add({"rows": 100})
-        rates.append(logged.take()["rows_per_s"])
+        rates.append(logged.close()()["rows_per_s"])
     assert rates == [10, 100, 40]
 
 

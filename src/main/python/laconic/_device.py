@@ -8,6 +8,7 @@ from __future__ import annotations
 import socket
 import threading
 from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
+from concurrent.futures import Future, ThreadPoolExecutor
 from contextlib import AbstractContextManager, ExitStack, contextmanager, nullcontext, suppress
 from functools import cache, partial
 from typing import Any
@@ -15,10 +16,13 @@ from typing import Any
 import torch
 
 PINNED_BYTES = 256 << 20
-"""The most pinned memory that a report or a merge holds.
+"""The most pinned memory that a merge holds, or a report that is not staged.
 
 A larger report waits several times, and a larger tensor or merge is not pinned.
 """
+
+RESERVE = 0.05
+"""The share of a GPU's memory that is never spare. The allocator leaves gaps, and a later batch may be larger."""
 
 
 def is_on_host(tensor: torch.Tensor) -> bool:
@@ -28,6 +32,17 @@ def is_on_host(tensor: torch.Tensor) -> bool:
 def devices_of(tensors: Iterable[torch.Tensor]) -> list[torch.device]:
     """The accelerators that hold these tensors, in the order of the tensors."""
     return list(dict.fromkeys(tensor.device for tensor in tensors if not is_on_host(tensor)))
+
+
+def can_stage(devices: Collection[torch.device]) -> bool:
+    """Whether there are such devices, and all have side streams."""
+    return bool(devices) and all(device.type == "cuda" for device in devices)
+
+
+def spare_memory(device: torch.device) -> int:
+    """The bytes of a GPU that were unused even at this process's peak. Waits for no kernel."""
+    free, total = torch.cuda.mem_get_info(device)
+    return int(free + torch.cuda.memory_reserved(device) - torch.cuda.max_memory_allocated(device) - RESERVE * total)
 
 
 def allow_threads(devices: Iterable[torch.device]) -> bool:
@@ -156,6 +171,9 @@ class Downloads:
             use(to_host(values))
 
 
+_pourer = ThreadPoolExecutor(1, "laconic-report")
+
+
 class StagedDownloads(Downloads):
     """Copies tensors within their GPUs, and from there to the host on a side stream. Nothing waits for them.
 
@@ -168,7 +186,8 @@ class StagedDownloads(Downloads):
         super().__init__()
         self._added: list[tuple[torch.Tensor, Callable[[torch.Tensor], object]]] = []
         self._events: list[torch.cuda.Event] = []
-        self._staged: list[torch.Tensor] = []  # The side stream still reads them.
+        self._held: list[torch.Tensor] = []  # A side stream or the second thread still uses them.
+        self._poured: Future[None] | None = None
 
     def add(self, tensor: torch.Tensor, use: Callable[[torch.Tensor], object]) -> None:
         """The tensor must keep its values until `start`. If it is on the host, `use` is called now."""
@@ -176,6 +195,29 @@ class StagedDownloads(Downloads):
             use(tensor)
         else:
             self._added.append((tensor.detach(), use))
+
+    def pour(self, copies: Sequence[tuple[torch.Tensor, Callable[[torch.Tensor], object]]]) -> None:
+        """Sends large tensors that nobody changes. A second thread calls each function with the values on the host.
+
+        So the script's thread is free to queue kernels meanwhile. Call it at most once.
+        """
+        places = [(self._leave(tensor), write) for tensor, write in copies]
+        self._held += [place for place, _ in places]
+        events = {tensor.device: event for (tensor, _), event in zip(copies, self._events[-len(copies) :])}
+
+        def work() -> None:
+            """Its calls of CUDA end with the transfers. A later one could spoil the script's capture of a graph."""
+            for device, event in events.items():
+                if threading.current_thread() is not threading.main_thread():
+                    torch.cuda.set_device(device)  # A thread begins on GPU 0, and would take memory there.
+                event.synchronize()
+            for place, write in places:
+                write(place)
+
+        try:
+            self._poured = _pourer.submit(work)
+        except RuntimeError:  # Python is exiting, and a notebook's last rounds come only then.
+            work()
 
     def start(self) -> None:
         added, self._added = self._added, []
@@ -207,21 +249,28 @@ class StagedDownloads(Downloads):
         side.wait_stream(torch.cuda.current_stream(staged.device))
         with torch.cuda.stream(side):
             place = staged.to("cpu", non_blocking=True)
-        self._events.append(side.record_event())  # type: ignore[no-untyped-call]
-        self._staged.append(staged)
+        event = torch.cuda.Event(blocking=True)  # type: ignore[no-untyped-call]  # A wait for it takes no core.
+        event.record(side)
+        self._events.append(event)
+        self._held.append(staged)
         return place
 
     def has_landed(self) -> bool:
         """Never waits. The processes of a group may get different answers."""
         self.start()
-        return all(event.query() for event in self._events)  # type: ignore[no-untyped-call]
+        if self._events and torch.cuda.is_current_stream_capturing():  # A question would spoil the capture.
+            return False
+        have_landed = all(event.query() for event in self._events)  # type: ignore[no-untyped-call]
+        return have_landed and (not self._poured or self._poured.done())
 
     def wait(self) -> None:
         """Waits for these copies, and not for the kernels that came after `start`."""
         self.start()
         for event in self._events:
             event.synchronize()
-        pending, self._pending, self._events, self._staged = self._pending, [], [], []
+        if self._poured:
+            self._poured.result()
+        pending, self._pending, self._events, self._held, self._poured = self._pending, [], [], [], None
         for values, use in pending:
             use(values)
 

@@ -24,6 +24,7 @@ from laconic._channel import group
 from laconic._exchange import host_pass, sharded
 from laconic._exchange.gradients import Gradients
 from laconic._exchange.motion import Motion
+from laconic._exchange.staging import Staging
 from laconic._exchange.trained_parameters import Piece, Spans, TrainedParameters, as_real
 from laconic._exchange.weight_copies import WeightCopies
 
@@ -52,6 +53,7 @@ class Exchange:
         self.trained, self.common = trained, common
         self.copies = WeightCopies(trained)
         self.motion = Motion(trained)
+        self._staging = Staging(trained)
         self.vector = torch.empty(0)
         self.merges = False  # whether the worker keeps its own model; else each answer replaces the model
         self.gradients: Gradients | None = None  # only for a loop that reports gradients
@@ -102,19 +104,45 @@ class Exchange:
         else:
             self._report(spans, self.vector, downloads)
 
+    def stage(self, spans: Spans, downloads: _device.StagedDownloads) -> None:
+        """As `report` for a worker that merges, but the script may train on. The vector and `is_finite` are valid once
+        all processes have returned from `downloads.wait`.
+
+        It waits for a GPU only if that has no room for a copy.
+        """
+        if self._is_reported:  # This fragment is on the host.
+            self._is_reported = False
+            downloads.start()
+            return
+        pieces = self._begin_report(spans)
+        on_host = [each for each in pieces if _device.is_on_host(self.trained.parameters[each.parameter])]
+        on_gpus = [each for each in pieces if not _device.is_on_host(self.trained.parameters[each.parameter])]
+        is_staged = self._staging.stage(on_gpus, self._rounding_errors, self.vector, downloads, self._on_not_finite)
+        downloads.start()
+        self._download(on_host if is_staged else pieces, self.vector, _device.Downloads())
+
+    def _on_not_finite(self) -> None:
+        self.is_finite = False
+
     def _report(self, spans: Spans, vector: torch.Tensor, downloads: _device.Downloads) -> None:
+        self._download(self._begin_report(spans), vector, downloads)
+        self.trained.await_holders()
+
+    def _begin_report(self, spans: Spans) -> list[Piece]:
+        """Returns the pieces that this process writes."""
         self.restore_residual()
         self.copies.take_masters()
         self.is_finite = True
         self.trained.await_holders()  # The leader may still read the merged spans, which overlap these in the window.
-        pieces = [piece for piece in self.trained.pieces(spans) if self.trained.is_first_holder[piece.parameter]]
+        return [piece for piece in self.trained.pieces(spans) if self.trained.is_first_holder[piece.parameter]]
+
+    def _download(self, pieces: list[Piece], vector: torch.Tensor, downloads: _device.Downloads) -> None:
         if self.merges and (read := self._on_host(pieces)):
             self.is_finite = host_pass.merge_and_report(vector, [], read)
         else:
             for piece in pieces:
                 downloads.add(self._exact(piece), partial(self._write, vector[piece.window]))
         downloads.wait()
-        self.trained.await_holders()
 
     def _write(self, part: torch.Tensor, values: torch.Tensor) -> None:
         if self.merges and self._suits_host_pass(values):

@@ -250,6 +250,7 @@ class Loop(ConnectedScript):
 
         See `Meetings.average`. Takes and returns `Meetings.mark`.
         """
+        self.rounds.finish_report()
         self.parts.merge_check.cancel()
         self.parts.step_check.reset()
         self.meetings.mark = mark
@@ -289,6 +290,7 @@ class Loop(ConnectedScript):
         """
         if not self.started:
             self.fail(UsageError(f"the script ended before it began to train with {self.interface}"))
+        self.rounds.finish_report()
         if sigterm.received and not self.ended:  # Lightning stops its training at that signal.
             self.depart()
         if not self.ended:

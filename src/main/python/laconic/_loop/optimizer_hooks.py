@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import threading
 from typing import Any
 
 from torch.optim import Optimizer
@@ -19,6 +20,7 @@ class OptimizerHooks:
     def __init__(self, script: ConnectedScript, tensors: Tensors, parts: Parts) -> None:
         self._script, self._tensors, self._parts = script, tensors, parts
         self._rate_scale = RateScale(script.connection, tensors.with_masters())
+        self._thread = threading.current_thread()
         self._hooks = optimizers.hook_steps(self._before_step, self._after_step)
 
     def scale_rate(self, optimizer: Optimizer) -> None:
@@ -37,6 +39,10 @@ class OptimizerHooks:
         self._rate_scale.restore(optimizer)
         if script.ended:
             return
+        # A GPU now has the backward pass in its queue. All processes of a group have the optimizers that are saved.
+        is_polled = parts.rounds.is_staged and threading.current_thread() is self._thread
+        if is_polled and any(optimizer is each for each in script.objects.optimizers.values()):
+            parts.rounds.poll()
         parts.step_check.reset()
         with script.reporting_errors():
             self._tensors.late.before_step(optimizer)

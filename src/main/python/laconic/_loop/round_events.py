@@ -43,8 +43,10 @@ class RoundEvents:
         return Events(
             is_left_behind=self._script.peers.have_finished_first,
             collect=self._collect,
+            is_healthy=self._is_healthy,
             heals=self._heals,
             reported=self._reported,
+            staged=self._staged,
             unanswered=self._unanswered,
             merging=self._merging,
             merged=self._merged,
@@ -59,9 +61,12 @@ class RoundEvents:
             parts.screen.on_common_moments(downloads)
         parts.start_comparison.publish_update(self._tensors.exchange)
         parts.health.look_at_moments(downloads)
+        parts.accidents.collect()
+        parts.healthy_rates.collect()
         parts.tokens.collect(downloads)
         numbers = script.status.collect(script.logged, script.position.step, self._tensors.trained, downloads)
         publish_buffers = parts.buffer_rounds.collect(parts.meetings.occasion, downloads)
+        publish_status = parts.meetings.collect(script.connection.round + 1)
 
         def collected() -> tuple[Numbers, Numbers]:
             means, progress, values = numbers(script.sharing.worker)
@@ -71,10 +76,15 @@ class RoundEvents:
                 script.connection.tell({"gpus": self._told_gpus})
             publish_buffers()
             parts.script_checks.check_buffers()
-            parts.meetings.publish(script.connection.round + 1)
+            publish_status()
             return means, progress
 
         return collected
+
+    def _is_healthy(self) -> bool:
+        if is_healthy := self._parts.accidents.is_report_healthy():
+            self._parts.healthy_rates.on_report(is_healthy=True)
+        return is_healthy
 
     def _heals(self) -> bool:
         parts, logged = self._parts, self._script.logged
@@ -85,7 +95,7 @@ class RoundEvents:
         parts.merge_check.cancel()
         if parts.moments:
             parts.moments.on_healed()
-        logged.take()
+        logged.close()
         logged.last_losses.clear()
         self._tally.tell(parts.pace, parts.accidents)
         return True
@@ -94,6 +104,11 @@ class RoundEvents:
         if self._parts.pace:
             self._parts.pace.lanes.on_report()
         self._parts.recovery.saves.save_periodically()
+
+    def _staged(self) -> Callable[[], None] | None:
+        if self._parts.pace:
+            self._parts.pace.lanes.on_report()
+        return self._parts.recovery.saves.stage()
 
     def _unanswered(self, waits: bool) -> None:
         self._parts.screen.publish_if_late(waits)

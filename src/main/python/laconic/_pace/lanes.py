@@ -174,6 +174,8 @@ class Lanes:
                     return None if number == OVER else number - first
                 if self._connection.channel.disconnected:
                     self._connection.interrupted()
+                if self.is_training_thread:  # The number may come only after the open round.
+                    self._rounds.poll(waits=True)
                 if (reply["is_late"] or self.sites) and self.is_training_thread and self.may_exchange:
                     self._idle(standstill, (reply.get("undrawn"), self[lane].settled))
         self.found[lane] = 0

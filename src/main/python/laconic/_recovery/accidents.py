@@ -12,6 +12,7 @@ from __future__ import annotations
 
 from collections import deque
 from collections.abc import Callable
+from typing import NamedTuple
 
 from laconic import _device
 from laconic._pace.lanes import PASS, STEPS, Dealt, Lanes
@@ -36,6 +37,14 @@ In a diverged run every batch looks bad.
 """
 
 
+class _Report(NamedTuple):
+    """What is known of a report when it is copied."""
+
+    steps: int
+    culprits: set[Dealt] | None
+    is_finite: bool
+
+
 class Accidents:
     def __init__(
         self,
@@ -57,6 +66,9 @@ class Accidents:
         # the look before the open step, whose downloads end with those of the look after it
         self._before: tuple[_device.Downloads, Callable[[], bool]] | None = None
         self._is_finite = True  # as of the looks at the whole state since the last report
+        self._report = _Report(0, None, True)
+        self._excess: str | None = None  # the screen's words for the last report
+        self._is_repeated = False  # whether the screen has found the report before that one bad, too
         self._is_set_aside, self._step = False, 0
         self._rest: Rest | None = None
         self.needs_rest = False
@@ -117,20 +129,36 @@ class Accidents:
         self._step = self._position.step
         return self._culprits is not None
 
-    def heals(self) -> bool:
-        """As `Events.heals`."""
-        taken, lanes, culprits, self._culprits = self._rounds.taken, self._dealer, self._culprits, None
-        self._turn.append(taken)
+    def collect(self) -> None:
+        """Call it when a report is copied."""
+        self._report = _Report(self._rounds.taken, self._culprits, self._is_finite)
+        self._culprits, self._is_finite = None, True
+        if self._keeps_statistics:
+            self._health.copy_statistics()
+
+    @property
+    def _keeps_statistics(self) -> bool:
+        return self._screen.is_on and self._connection.round % self._rounds.fragments == 0
+
+    def is_report_healthy(self) -> bool:
+        """As `Events.is_healthy`."""
+        self._turn.append(self._report.steps)
         while len(self._turn) > self._rounds.fragments:
             self._turn.popleft()
-        is_finite, self._is_finite = self._is_finite and self._health.is_report_healthy(), True
-        is_repeated = self._screen.is_in_accident
-        excess = self._screen.judge() if is_finite else None
-        if is_finite and not excess:
-            self._count_healthy(taken)
-            if self._screen.is_on and self._connection.round % self._rounds.fragments == 0:
-                self._health.keep_statistics()
+        is_finite = self._report.is_finite and self._health.is_report_healthy()
+        self._is_repeated = self._screen.is_in_accident
+        self._excess = self._screen.judge() if is_finite else None
+        if not is_finite or self._excess:
             return False
+        self._count_healthy(self._report.steps)
+        if self._keeps_statistics:
+            self._health.keep_statistics()
+        return True
+
+    def heals(self) -> bool:
+        """As `Events.heals`. The steps since the report's copy are lost, too."""
+        lanes, culprits, excess, is_repeated = self._dealer, self._report.culprits, self._excess, self._is_repeated
+        self._turn.append(self._rounds.taken - self._report.steps)
         if self._healthy_steps >= FORGOTTEN_AFTER:
             self._accidents.clear()
         is_in_series = is_repeated or not self._healthy_steps

@@ -35,6 +35,7 @@ class Health:
         self._maxima: list[float] = []
         self._looks = 0
         self._statistics: dict[str, torch.Tensor] = {}
+        self._unjudged: dict[str, torch.Tensor] = {}
 
     def look_at_moments(self, downloads: _device.Downloads) -> None:
         """Each report takes another parameter.
@@ -55,10 +56,14 @@ class Health:
             )
         )
 
-    def keep_statistics(self) -> None:
-        """Copies batch norm's statistics, which the screen has just found healthy."""
+    def copy_statistics(self) -> None:
+        """Copies batch norm's statistics with a report."""
         names = [name for name in self._buffers.changed if name.endswith(STATISTICS)]
-        self._statistics = {name: each.clone() for name, each in self._buffers.values(names).items()}
+        self._unjudged = {name: each.clone() for name, each in self._buffers.values(names).items()}
+
+    def keep_statistics(self) -> None:
+        """The screen has found the last copy healthy."""
+        self._statistics = self._unjudged
 
     def look_at_all(self, downloads: _device.Downloads) -> Callable[[], bool]:
         """Returns a function to call after `downloads.wait`. It says whether all weights and moments were finite."""

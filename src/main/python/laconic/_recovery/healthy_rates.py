@@ -18,8 +18,9 @@ RISE = 4
 
 class HealthyRates:
     def __init__(self) -> None:
-        # by the id of an optimizer, its groups' rates: of its last step, and of its last step in a healthy report
+        # by the id of an optimizer, its groups' rates: of its last step, in the last report, and in a healthy one
         self._used: dict[int, list[Any]] = {}
+        self._reported: dict[int, list[Any]] = {}
         self._healthy: dict[int, list[Any]] = {}
         self._is_in_accident = False  # until a report has a healthy step
         self._has_told = False
@@ -31,13 +32,16 @@ class HealthyRates:
             each.detach().clone() if isinstance(each, torch.Tensor) else each for each in rates
         ]
 
+    def collect(self) -> None:
+        """Call it when a report is copied. Later steps say nothing of that report."""
+        self._reported, self._used = self._used, {}
+
     def on_report(self, is_healthy: bool) -> None:
         if not is_healthy:
             self._is_in_accident = True
-        elif self._used:
+        elif self._reported:
             self._is_in_accident = False
-            self._healthy.update(self._used)
-        self._used = {}
+            self._healthy.update(self._reported)
 
     def mend(self, states: Mapping[str, Any], optimizers: Mapping[str, Optimizer]) -> str | None:
         """states: the result of each optimizer's `state_dict`, whose groups are copies.

@@ -246,6 +246,7 @@ class Recovery:
         """
         is_due, step = self._state.missed and self._state.is_in(Phase.TRAINING), self._position.step
         if is_due:
+            self._rounds.finish_report()
             epoch = self.snapshots.skips.epoch
             self._state.on("catch up")
             with self._rounds.waiting():

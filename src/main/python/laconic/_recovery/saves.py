@@ -57,14 +57,21 @@ class Saves:
         return self._snapshots.has_current_state() and self._snapshots.is_saver
 
     def save_periodically(self) -> None:
+        if self._is_due():
+            self.is_hurried = False
+            self.save()
+
+    def stage(self) -> Callable[[], None] | None:
+        """Call it when a report is staged. None if a save is due."""
+        return None if group.current.from_leader(self._is_due) else lambda: None
+
+    def _is_due(self) -> bool:
         due = (
             group.current.from_leader(self.files.is_due)
             if self._objects.sharded or self._is_sharded
             else self.files.is_due()
         )
-        if (due or self.is_hurried) and not self._state.is_in(Phase.DEPARTING):
-            self.is_hurried = False
-            self.save()
+        return (due or self.is_hurried) and not self._state.is_in(Phase.DEPARTING)
 
     def save_if_quick(self) -> None:
         if group.current.from_leader(self.files.is_quick):

@@ -85,16 +85,21 @@ class BufferRounds:
         group.current.on_leader(
             lambda: buffers.pack(self._chosen(round, occasion), self._connection.sharing.worker, downloads, entries)
         )
+        copied = self._copy_trained({})
 
         def publish() -> None:
             looked()
             self._check_shards()
             self._check_size()
             self.publish(round, occasion, entries)
-            if self._rounds.delay:
-                self.unfrozen = {name: value.clone() for name, value in buffers.values(buffers.trained).items()}
+            self.unfrozen = self._copy_trained(copied)
 
         return publish
+
+    def _copy_trained(self, copied: dict[str, torch.Tensor]) -> dict[str, torch.Tensor]:
+        """copied: earlier copies, which stay."""
+        trained = self._buffers.values(self._buffers.trained if self._rounds.delay else ())
+        return {name: copied[name] if name in copied else value.clone() for name, value in trained.items()}
 
     def _check_shards(self) -> None:
         for name in self._buffers.changed:

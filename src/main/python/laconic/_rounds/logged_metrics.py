@@ -52,9 +52,9 @@ class LoggedMetrics:
                 if step is not None:
                     self.numbers.add(name, step, float(value))
             elif isinstance(value, torch.Tensor) and not _device.is_on_host(value):
-                self._on_device.append((value.detach().clone(), partial(self._measure, name, step)))
+                self._on_device.append((value.detach().clone(), partial(self._measure, self._means, name, step)))
             else:
-                self._measure(name, step, value.detach() if isinstance(value, torch.Tensor) else value)
+                self._measure(self._means, name, step, value.detach() if isinstance(value, torch.Tensor) else value)
 
     def note(self, values: Mapping[str, Any], step: int) -> None:
         """Keeps numbers only for `logged.csv`, such as a trainer's. Skips texts, images and lists."""
@@ -65,29 +65,33 @@ class LoggedMetrics:
                 with suppress(TypeError, ValueError, RuntimeError):  # an array, or a complex number
                     self.numbers.add(str(name), step, float(value))
 
-    def _measure(self, name: str, step: int | None, value: Any) -> None:
+    def _measure(self, means: dict[str, list[float]], name: str, step: int | None, value: Any) -> None:
         if step is not None:
             self.numbers.add(name, step, float(value))
-        self._means.setdefault(name, []).append(float(value))
+        means.setdefault(name, []).append(float(value))
         if name == "loss":
             self.last_losses.append(float(value))
 
     def download(self, downloads: _device.Downloads) -> None:
-        """Fetches the values that are on a GPU. `take` has them after `downloads.wait`."""
+        """Fetches the values that are on a GPU. A closed round has them after `downloads.wait`."""
         for value, use in self._on_device:
             downloads.add(value, use)
         self._on_device.clear()
 
-    def take(self) -> dict[str, float]:
-        """Each measurement's mean since the last call, and each counter's rate per second over the last `ROUNDS`
-        rounds."""
-        now = time.monotonic()
+    def close(self) -> Callable[[], dict[str, float]]:
+        """Ends a round. Later values belong to the next one. Returns a function to call after the downloads.
+
+        That function gives each measurement's mean, and each counter's rate per second over the last `ROUNDS` rounds.
+        """
+        means, self._means = self._means, {}
+        return partial(self._take, means, dict(self.counts), time.monotonic())
+
+    def _take(self, means: dict[str, list[float]], counts: dict[str, int], now: float) -> dict[str, float]:
         since, before = self._earlier[0]
-        taken = {name: sum(values) / len(values) for name, values in self._means.items()}
-        for name, count in self.counts.items():
+        taken = {name: sum(values) / len(values) for name, values in means.items()}
+        for name, count in counts.items():
             taken[f"{name}_per_s"] = (count - before.get(name, 0)) / max(now - since, 1e-9)
-        self._means.clear()
         if not before:  # The first round includes the wait for the other workers to begin.
             self._earlier.clear()
-        self._earlier.append((now, dict(self.counts)))
+        self._earlier.append((now, counts))
         return {name: value for name, value in taken.items() if COLUMN.fullmatch(name)}

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
+from functools import partial
 from typing import Any
 
 from laconic._rounds.buffer_rounds import BufferRounds, Occasion
@@ -140,8 +141,13 @@ class Meetings:
 
     def publish(self, round: int) -> None:
         """Publishes whether this worker waits at a meeting. round: the next round that it reports."""
+        self.collect(round)()
+
+    def collect(self, round: int) -> Callable[[], None]:
+        """Returns a function that publishes the present status, as `publish` does."""
         status = {"round": round, "step": self._position.step, "pass": self._pass(), "restored": self.restored_step}
-        self._peers.publish("waiting", {**status, "missed": self._connection.state.missed, **self._waiting})
+        status = {**status, "missed": self._connection.state.missed, **self._waiting}
+        return partial(self._peers.publish, "waiting", status)
 
     def _pass(self) -> list[int]:
         return [*(self._position.epoch or ()), self._position.passes]

@@ -2,13 +2,17 @@
 
 Without a delay the loop waits for the next model. With one it continues, and merges the answer some steps later.
 With fragments a round reports one of them. A turn is as many rounds as there are fragments.
+
+With the automatic settings a report from a GPU is **staged**: it is copied within the GPU, and the loop trains on. The
+round stays open until that copy has **landed** in the window. The steps since the copy then belong to the next round.
 """
 
 from __future__ import annotations
 
 import time
-from collections.abc import Callable
-from contextlib import AbstractContextManager, nullcontext
+from collections.abc import Callable, Iterator
+from contextlib import AbstractContextManager, contextmanager, nullcontext
+from dataclasses import dataclass
 from typing import Any, NamedTuple
 
 from laconic import _device
@@ -53,14 +57,30 @@ class Events(NamedTuple):
 
     After the downloads, the returned function gives the logged numbers and the progress.
     """
+    is_healthy: Callable[[], bool]
+    """Returns whether the collected report is finite, and not far too large. It may come during a step."""
     heals: Callable[[], bool]
-    """Returns whether the last report was not finite or far too large, and the worker has a healthy state again."""
+    """Follows a report that is not healthy. Returns whether the worker has a healthy state again."""
     reported: Callable[[], None]
+    staged: Callable[[], Callable[[], None] | None]
+    """Returns what takes the place of `reported` for a healthy report. None if the loop must wait for the report."""
     unanswered: Callable[[bool], None]
     """The loop has steps, and looks for the last report's answer. Gets whether the loop will wait for that answer."""
     merging: Callable[[], AbstractContextManager[None]]
     merged: Callable[[Request], None]
     exchanged: Callable[[], None]
+
+
+@dataclass
+class _Staged:
+    """A report that has not left yet. All fields are as of its copy."""
+
+    downloads: _device.StagedDownloads
+    collected: Callable[[], tuple[Numbers, Numbers]]
+    reported: Callable[[], None]
+    steps: int
+    times: Numbers
+    is_bad: bool = False  # whether it has landed, and the worker must be healed between two steps
 
 
 class Rounds:
@@ -80,6 +100,8 @@ class Rounds:
         self._request: Request = {}
         self._has_common = False  # whether `take_common` came after the last step
         self._logged: Numbers = {}
+        self._staged: _Staged | None = None
+        self._has_reported_steps = False
         self._reported_at = time.monotonic()
         self._timer, self._wait_budget = RoundTimer(), WaitBudget()
 
@@ -147,6 +169,10 @@ class Rounds:
         return self.taken >= self.steps or self.ahead and self.taken >= self.delay
 
     @property
+    def is_staged(self) -> bool:
+        return self._staged is not None
+
+    @property
     def owed(self) -> int:
         """The number of rounds until every coordinate has been reported with all steps so far."""
         return self.fragments if self.taken else self.unsent
@@ -154,14 +180,18 @@ class Rounds:
     def exchange(self) -> None:
         """Merges the last answer if it is due, and reports the open round if it has all its steps."""
         with self.waiting(), self._exchange.motion.without_script():
+            self.poll()
+            if self._staged and (self._staged.is_bad or self._is_far_ahead()):
+                self.finish_report()
             aligns = self.delay == AUTO and not self._connection.sharing.dealt_to
             if aligns and self.ahead and self.taken == self.steps:
                 self._wait_budget.wait(self._connection.channel.has_line)
             if self._warms_up and self.ahead and self.taken >= WARM_UP_STEPS:
                 self._connection.channel.has_line(WARM_UP_WAIT_SECONDS)
-            self.merge(wait=self.delay != AUTO or self._is_far_ahead(), may_report=self.delay == AUTO)
-            if not self.ahead and self.taken >= self.steps:
-                self._report()
+            if not self._staged:
+                self.merge(wait=self.delay != AUTO or self._is_far_ahead(), may_report=self.delay == AUTO)
+            if not self._staged and not self.ahead and self.taken >= self.steps:
+                self._report(self._may_stage())
                 if not self.delay:
                     self.merge()
         self._events.exchanged()
@@ -172,7 +202,7 @@ class Rounds:
         return self.delay == AUTO and 0 <= self._connection.round < self.warm_up_rounds
 
     def _is_far_ahead(self) -> bool:
-        if self.taken < AHEAD_ROUNDS * self.steps + AHEAD_STEPS:
+        if self.taken - (self._staged.steps if self._staged else 0) < AHEAD_ROUNDS * self.steps + AHEAD_STEPS:
             return False
         return not self._connection.sharing.dealt_to or group.current.from_leader(self._is_answer_late)
 
@@ -215,6 +245,7 @@ class Rounds:
 
         Its parameters then count as a change of the common ones.
         """
+        self.finish_report()
         self.taken, self.unsent, self._has_common = 0, 0, True
         self._exchange.motion.stop()
 
@@ -246,38 +277,43 @@ class Rounds:
             self._connection.reply(LEFT)
         self._connection.next_round()
 
-    def _report(self) -> None:
+    def _may_stage(self) -> bool:
+        """A process's first steps show which buffers change, and how much memory a step needs. In a warm-up and before
+        a stop, the loop takes no step after a report."""
+        return (
+            self.delay == AUTO
+            and self._has_reported_steps
+            and not (self.takes_gradients or self._warms_up or self._connection.round <= self._connection.stop_round)
+            and group.current.from_leader(lambda: _device.can_stage(self._exchange.trained.devices()))
+        )
+
+    def _report(self, stages: bool = False) -> None:
         if self._connection.ended:
             return
         if self._events.is_left_behind():
             self.withdraw(reports=False)
-            return
-        self._close()
-        self._events.reported()
+        elif stages:
+            self._stage()
+        else:
+            self._close()
+            self._events.reported()
 
     def _close(self) -> None:
         """Reports the open round.
 
         The one wait for a GPU counts as training, because the GPU is still busy with the round's steps.
         """
-        connection, exchange = self._connection, self._exchange
-        with self._timer.counting("copied"), connection.reporting_errors():
+        with self._copying():
             collected = self._write_report()
-            if self._events.heals():
+            if not self._events.is_healthy() and self._events.heals():
                 collected, self.residual_check = self._write_report(), None
-            if self.residual_check:
-                self.residual_check.reported(exchange.vector, self._request["report"])
-            logged, progress = collected()
-        times, self.reported_steps = self._timer.take(), self.taken
-        connection.round, self.unsent = connection.round + 1, max(0, self.owed - 1)
-        connection.tell({"steps": self.taken, "turns": 1 / self.fragments if self.taken else 0, **times, **progress})
-        # Such a round may be too short for the script to log anything, or have no steps at all.
-        self._logged = {
-            **(self._logged if self.delay == AUTO or self.fragments > 1 or not self.taken else {}),
-            **logged,
-        }
-        self.taken, self.ahead, self._reported_at = 0, True, time.monotonic()
-        connection.reply(self._logged)
+            numbers = self._read_report(collected)
+        self._reply(self.taken, self._timer.take(), *numbers)
+
+    @contextmanager
+    def _copying(self) -> Iterator[None]:
+        with self._timer.counting("copied"), self._connection.reporting_errors():
+            yield
 
     def _write_report(self) -> Callable[[], tuple[Numbers, Numbers]]:
         downloads = _device.Downloads(self._exchange.trained.devices(), self._timer.counting("trained"))
@@ -285,9 +321,76 @@ class Rounds:
         self._exchange.report(self._request["report"], downloads)
         return collected
 
+    def _read_report(self, collected: Callable[[], tuple[Numbers, Numbers]]) -> tuple[Numbers, Numbers]:
+        if self.residual_check:
+            self.residual_check.reported(self._exchange.vector, self._request["report"])
+        return collected()
+
+    def _reply(self, steps: int, times: Numbers, logged: Numbers, progress: Numbers) -> None:
+        """steps: those that the report has. The further ones count for the next round."""
+        connection = self._connection
+        connection.round, self.unsent = connection.round + 1, max(0, self.owed - 1)
+        connection.tell({"steps": steps, "turns": 1 / self.fragments if steps else 0, **times, **progress})
+        # Such a round may be too short for the script to log anything, or have no steps at all.
+        self._logged = {**(self._logged if self.delay == AUTO or self.fragments > 1 or not steps else {}), **logged}
+        self.reported_steps, self._has_reported_steps = steps, self._has_reported_steps or steps > 0
+        self.taken, self.ahead, self._reported_at = self.taken - steps, True, time.monotonic()
+        connection.reply(self._logged)
+
+    def _stage(self) -> None:
+        downloads = _device.StagedDownloads()
+        with self._copying():
+            collected = self._events.collect(downloads)
+            self._exchange.stage(self._request["report"], downloads)
+        times, reported = self._timer.take(), self._events.staged()
+        self._staged = _Staged(downloads, collected, reported or self._events.reported, self.taken, times)
+        self._reported_at = time.monotonic()
+        if not reported:
+            self.finish_report()
+
+    def poll(self, waits: bool = False) -> None:
+        """Sends a staged report if it has landed, and is healthy. The script may be in the middle of a step.
+
+        waits: whether the loop has nothing else to do.
+        """
+        staged = self._staged
+        if not staged or staged.is_bad or self._connection.ended:
+            return
+        if not waits and not all(group.current.all_gather(staged.downloads.has_landed())):
+            return
+        with self._copying():
+            with self._timer.counting("trained"):
+                staged.downloads.wait()
+            self._exchange.trained.await_holders()
+            staged.is_bad = not self._events.is_healthy()
+            if staged.is_bad:
+                return
+            numbers = self._read_report(staged.collected)
+        self._staged = None
+        self._reply(staged.steps, staged.times, *numbers)
+        staged.reported()
+
+    def finish_report(self) -> None:
+        """Waits for a staged report, and sends it. Call it between two steps.
+
+        The steps after a bad report are spoiled, too. So the healed state is reported, with all steps so far.
+        """
+        self.poll(waits=True)
+        staged, self._staged = self._staged, None
+        if not staged or self._connection.ended:
+            return
+        with self._copying():
+            if self._events.heals():
+                self.residual_check = None
+            numbers = self._read_report(self._write_report())
+        times = {name: seconds + staged.times[name] for name, seconds in self._timer.take().items()}
+        self._reply(self.taken, times, *numbers)
+        self._events.reported()
+
     def merge(self, wait: bool = True, may_report: bool = False) -> None:
         """Opens the next round with the answer, unless the run is over. may_report: whether the caller then reports a
         complete round."""
+        self.finish_report()
         if self.ahead and wait and self.taken and not self._connection.channel.has_line():
             with self._timer.counting("trained"):  # A GPU works on while this process waits for the link.
                 _device.synchronize(self._exchange.trained.devices())

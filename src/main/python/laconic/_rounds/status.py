@@ -49,20 +49,21 @@ class Status:
         known = {"step": step, "epoch": self.epoch, "done": done, "validation_loss": self.validation_loss}
         return {name: value for name, value in known.items() if value is not None}
 
-    def take_counts(self, logged: dict[str, int]) -> dict[str, int]:
-        """The counts since the last call. logged: the script's totals so far."""
-        before, self._reported = self._reported, {"samples": self.samples, **logged}
-        return {name: self._reported[name] - before.get(name, 0) for name in COUNTS if self._reported.get(name)}
+    def _take_counts(self, totals: dict[str, int]) -> dict[str, int]:
+        """The counts since the last call."""
+        before, self._reported = self._reported, totals
+        return {name: totals[name] - before.get(name, 0) for name in COUNTS if totals.get(name)}
 
     def collect(
         self, logged: LoggedMetrics, step: int, trained: TrainedParameters, downloads: _device.Downloads
     ) -> Callable[[int], tuple[dict[str, float], dict[str, float], Values]]:
         """Returns a function to call after `downloads.wait`. It gives the open round's means, status and logged values
-        of a worker's processes.
+        of a worker's processes, as of this call.
 
         That function takes the worker's number, and refuses processes whose models differ.
         """
         logged.download(downloads)
+        take_means, position, totals = logged.close(), self.position(step), {"samples": self.samples, **logged.counts}
         samples = [torch.zeros(0, device="cpu")]
         for tensor in [
             as_real(p.detach()) for p in trained.parameters if group.current.size > 1 and not sharded.is_sharded(p)
@@ -72,12 +73,8 @@ class Status:
             )
 
         def of_worker(worker: int) -> tuple[dict[str, float], dict[str, float], Values]:
-            means, values = logged.take(), logged.numbers.take()
-            status = {
-                **self.position(step),
-                **self.take_counts(logged.counts),
-                **({"loss": means["loss"]} if "loss" in means else {}),
-            }
+            means, values = take_means(), logged.numbers.take()
+            status = {**position, **self._take_counts(totals), **({"loss": means["loss"]} if "loss" in means else {})}
             self.gpus = self._read_gpus(trained)
             if group.current.size == 1:
                 return means, status, values
