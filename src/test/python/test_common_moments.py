@@ -5,6 +5,7 @@ import pytest
 import torch
 from dealer import SiteDealer
 
+from laconic._device import Downloads
 from laconic._exchange.second_moments import SecondMoments
 from laconic._exchange.trained_parameters import TrainedParameters
 
@@ -94,7 +95,7 @@ def test_a_site_posts_only_what_its_own_gradients_give(tensor):
         p.grad = twin.grad = torch.randn_like(p)
         optimizer.step()
         plain.step()
-    torch.testing.assert_close(moments.own([optimizer]), untouched.own([plain]))
+    torch.testing.assert_close(moments.own([optimizer], Downloads()), untouched.own([plain], Downloads()))
     assert not torch.equal(p, twin)
 
 
@@ -107,7 +108,7 @@ def test_a_common_value_does_not_become_a_sites_own_in_bfloat16():
         optimizer.step()
         if step % 32 == 0:
             moments.replace([optimizer], torch.ones(3), 0.25)
-    assert 0 < moments.own([optimizer]).max() < 0.02
+    assert 0 < moments.own([optimizer], Downloads()).max() < 0.02
 
 
 def test_factors_that_are_too_small_give_a_bounded_step():
@@ -117,4 +118,4 @@ def test_factors_that_are_too_small_give_a_bounded_step():
         p.data.zero_()
         optimizer.step()
         assert 0 < p.abs().max() <= 2
-        moments.replace([optimizer], moments.own([optimizer]), 0.25)
+        moments.replace([optimizer], moments.own([optimizer], Downloads()), 0.25)

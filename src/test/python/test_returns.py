@@ -239,7 +239,7 @@ def test_large_moments_are_written_while_the_script_trains_and_the_rest_is_of_on
     has_trained.set()
     state = files.newest(1, [])["states"]["Adam"]["state"][0]
     assert state["step"] == 1 and state["exp_avg"].tolist() == pytest.approx([0.19] * 100)
-    assert live_state.detached({**saved, "buffers": torch.zeros(100)}) is None
+    assert live_state.detached({**saved, "buffers": torch.zeros(100)}, [], True, False) is None
 
 
 def test_a_folder_that_cannot_be_written_is_a_warning_and_a_restarted_script_still_finds_its_state(new_run, tmp_path):

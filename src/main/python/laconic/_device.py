@@ -53,6 +53,13 @@ def own_streams(devices: Iterable[torch.device]) -> Iterator[None]:
         yield
 
 
+def hand_over(devices: Iterable[torch.device]) -> None:
+    """Lets a later `own_streams` wait for the kernels so far, even if the script has a stream of its own."""
+    for device in [each for each in devices if each.type == "cuda"]:
+        if (current := torch.cuda.current_stream(device)) != (default := torch.cuda.default_stream(device)):
+            default.wait_stream(current)
+
+
 @contextmanager
 def unlocked_downloads(tensors: Iterable[torch.Tensor]) -> Iterator[None]:
     """For a second thread's `torch.save` of these tensors.
@@ -255,7 +262,7 @@ def load(
             return placed[id(value)]
         placed[id(value)] = value
         if isinstance(value, torch.Tensor) and value.layout == torch.strided and is_on_host(value):
-            placed[id(value)] = value.to(homes.get(value.untyped_storage().data_ptr(), value.device))
+            placed[id(value)] = upload(value, homes.get(value.untyped_storage().data_ptr(), value.device))
             placed[-id(value)] = value  # Its id must not be used again.
         elif type(value) is tuple:
             placed[id(value)], placed[-id(value)] = tuple(map(place, value)), value
@@ -407,6 +414,19 @@ def is_paged(owner: Any) -> bool:
     Such a moment seems to be on the host, but WSL crashes at a read while the GPU works.
     """
     return getattr(owner, "is_paged", False)
+
+
+@contextmanager
+def showing_scale(scaler: torch.amp.GradScaler, shown: Callable[[torch.Tensor], object]) -> Iterator[None]:
+    """In the `with` block the scaler's `state_dict` reads no tensor, and has what `shown` makes of each."""
+    fields, before = vars(scaler), dict(vars(scaler))
+    for name in "_scale", "_growth_tracker":
+        if fields.get(name) is not None:
+            fields.update({f"_init{name}": shown(fields[name]), name: None})
+    try:
+        yield
+    finally:
+        fields.update(before)
 
 
 def is_out_of_memory(error: BaseException) -> bool:

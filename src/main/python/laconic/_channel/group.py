@@ -88,7 +88,7 @@ class Group:
         """Starts a follower's thread for `ask_followers`."""
 
     def ask_followers(self, question: Any) -> list[Any]:
-        """For one thread of the leader, while all processes train. An answer is None after an error."""
+        """For the leader's further threads, while all processes train. An answer is None after an error."""
         return []
 
     def broadcast(self, tensors: Iterable[torch.Tensor]) -> None:
@@ -113,6 +113,7 @@ class Leader(Group):
         self._leader_only = self._released = self._aborted = False
         self._followers: list[tuple[subprocess.Popen[bytes], Connection, SimpleQueue[Any]]] = []
         self._sides: list[Connection] = []
+        self._asking = threading.Lock()
         self._error: BaseException | None = None
         self._failed = threading.Event()
         self._exit = GroupExit(size, self._kill_followers)
@@ -189,9 +190,10 @@ class Leader(Group):
             _broadcast(tensors)
 
     def ask_followers(self, question: Any) -> list[Any]:
-        for side in self._sides:
-            side.send(question)
-        return [side.recv() for side in self._sides]
+        with self._asking:
+            for side in self._sides:
+                side.send(question)
+            return [side.recv() for side in self._sides]
 
     def _is_followed(self) -> bool:
         return not self._leader_only and not self._aborted

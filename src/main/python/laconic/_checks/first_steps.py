@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import hashlib
 from collections.abc import Iterable
+from functools import partial
 from typing import Any
 
 import torch
@@ -38,11 +39,12 @@ SAME_RATES = (
 class FirstSteps:
     def __init__(self, connection: Connection, peers: Peers) -> None:
         self._connection, self._peers = connection, peers
-        self._rates: list[float] = []
+        self._rates: list[torch.Tensor] = []
         self._positions: list[int] = []
         self._inputs: list[list[torch.Tensor]] = []  # for each step, samples of what its first module has got
         self._gradient: list[torch.Tensor] = []
         self._hook: Any = None
+        self._downloads: _device.StagedDownloads | None = None
         self._watches_batches = self._is_compared = False
 
     def watch_batches(self, is_compiled: bool) -> None:
@@ -62,7 +64,12 @@ class FirstSteps:
             return
         if self._watches_batches and not self._rates:
             self._gradient = _samples(p.grad for p in optimizers.parameters(optimizer)[-STEPS:])
-        self._rates.append(float(optimizer.param_groups[0].get("lr") or 0))
+        rate = optimizer.param_groups[0].get("lr")
+        self._rates.append(
+            rate.detach().clone()
+            if torch.is_tensor(rate)
+            else torch.tensor(rate or 0, dtype=torch.float64, device="cpu")
+        )
         self._positions.append(position)
         if len(self._rates) == STEPS:
             self.close()
@@ -75,15 +82,22 @@ class FirstSteps:
         """Call it after each merge. Of two workers, the later one sees the other's values."""
         if len(self._rates) < STEPS or self._is_compared:
             return
+        if not self._downloads:
+            self._downloads = _device.StagedDownloads()
+            self._download(self._downloads)
+            if self._peers.devices:
+                return  # The values arrive before the next report does.
+        self._downloads.wait()
         self._is_compared, inputs, gradient = True, list(map(_digest, self._inputs)), _digest(self._gradient)
-        own = {"inputs": inputs, "gradient": gradient, "rates": self._rates, "positions": self._positions}
+        rates = list(map(float, self._rates))
+        own = {"inputs": inputs, "gradient": gradient, "rates": rates, "positions": self._positions}
         for other in self._peers.of_others("first steps", own, wait=False):
             is_site = self._connection.sharing.split == "own"  # Equally large sites may count their own steps.
             if (
                 not is_site
                 and other["positions"] != self._positions
-                and len(set(self._rates)) == STEPS
-                and other["rates"] == self._rates
+                and len(set(rates)) == STEPS
+                and other["rates"] == rates
             ):
                 self._connection.warn_once(SAME_RATES)
             if other["inputs"] == inputs and len(set(inputs) - {""}) == STEPS and not is_site:
@@ -91,6 +105,13 @@ class FirstSteps:
             # These may also be chance, or a script whose every step takes all data.
             if other["inputs"] == inputs if len(set(inputs)) > 1 else gradient and other["gradient"] == gradient:
                 self._connection.warn_once(f"{SAME_BATCHES[0].upper()}{SAME_BATCHES[1:]}.")
+
+    def _download(self, downloads: _device.StagedDownloads) -> None:
+        """Has each tensor replaced by its values on the host."""
+        for tensors in self._rates, self._gradient, *self._inputs:
+            for index, tensor in enumerate(tensors):
+                downloads.add(tensor, partial(tensors.__setitem__, index))
+        downloads.start()
 
 
 def _samples(values: Iterable[Any]) -> list[torch.Tensor]:
@@ -101,7 +122,7 @@ def _samples(values: Iterable[Any]) -> list[torch.Tensor]:
 
 def _digest(samples: list[torch.Tensor]) -> str:
     """Empty for values that say nothing of a batch."""
-    values = torch.cat([torch.zeros(1, device="cpu"), *map(_device.to_host, samples)])
+    values = torch.cat([torch.zeros(1, device="cpu"), *samples])
     return (
         hashlib.blake2b(values.numpy().tobytes(), digest_size=8).hexdigest()
         if values.any() and values.isfinite().all()

@@ -8,12 +8,13 @@ from __future__ import annotations
 from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass, field, replace
+from functools import partial
 
 import torch
 from torch.optim import Optimizer
 
-from laconic import _device
-from laconic._exchange.trained_parameters import TrainedParameters, sample
+from laconic._exchange.readings import Readings
+from laconic._exchange.trained_parameters import TrainedParameters, samples_of
 from laconic._exchange.weight_copies import is_of_torch
 from laconic.errors import UsageError
 
@@ -46,6 +47,7 @@ MERGES_MAX = 4
 class _Check:
     """Samples of all parameters, from a merge to the beginning of the second step after it."""
 
+    lengths: list[int]  # of each parameter's sample
     merge: torch.Tensor
     last: torch.Tensor
     moved: torch.Tensor  # the movement by anything but a merge
@@ -53,6 +55,7 @@ class _Check:
     stepped: list[int] = field(default_factory=list)
     merges: int = 0
     suspect: torch.Tensor | None = None  # the step that seems to undo the merge, while the next two are watched
+    is_cleared: bool = False  # whether that step has turned out harmless
 
 
 class MergeCheck:
@@ -61,10 +64,10 @@ class MergeCheck:
         self._turns, self._due = 0.0, list(TURNS)
         self._check: _Check | None = None
         self._undone = False
+        self._readings = Readings()
 
     def _samples(self) -> list[torch.Tensor]:
-        device = self._trained.parameters[0].device
-        return [sample(tensor).to(device) for tensor in self._trained.tensors()]
+        return samples_of(self._trained.tensors())
 
     @contextmanager
     def merging(self, steps: int, fragments: int) -> Iterator[None]:
@@ -79,8 +82,9 @@ class MergeCheck:
             del self._due[0]
             before = torch.cat(self._samples())
             yield
-            after = torch.cat(self._samples())
-            self._check = _Check(after - before, after, torch.zeros_like(after), torch.zeros_like(after))
+            samples = self._samples()
+            after, lengths = torch.cat(samples), list(map(len, samples))
+            self._check = _Check(lengths, after - before, after, torch.zeros_like(after), torch.zeros_like(after))
         else:
             yield
 
@@ -97,26 +101,50 @@ class MergeCheck:
 
     def before_step(self, optimizer: Optimizer) -> None:
         """Raises a UsageError if merges are undone."""
+        self._readings.poll()
         if check := self._check:
             self._note(check, by_torch=False)
             if check.stepped.count(id(optimizer)) >= (1 if check.suspect is None else 2):
-                self._check = None
-                self._judge(check)
+                self._read(check)
 
     def after_step(self, optimizer: Optimizer) -> None:
         if self._check:
             self._note(self._check, is_of_torch(optimizer))
             self._check.stepped.append(id(optimizer))
 
-    def _judge(self, check: _Check) -> None:
+    def _read(self, check: _Check) -> None:
+        """A GPU's verdict on the first step comes late. So that step is a suspect until the verdict clears it."""
         first = check.moved if check.suspect is None else check.suspect
-        values = _device.to_host(torch.stack([check.merge, first, check.written, check.moved - first]))
-        if not values[2].any():  # Only torch's optimizers write the weights, and they keep no copy.
-            self._due = self._due if not values[1].any() else []
-            return
+        values = torch.stack([check.merge, first, check.written, check.moved - first])
+        if check.suspect is None:
+            self._check = replace(check, suspect=first.clone(), stepped=[], merges=0)
+            self._readings.ask(values, partial(self._judge_first, self._check))
+        else:
+            self._check = None
+            self._readings.ask(values, partial(self._judge_suspect, check))
+
+    def _judge_first(self, check: _Check, values: torch.Tensor) -> None:
+        if values[1].any() and not values[2].any():  # Only torch's optimizers write the weights, and they keep no copy.
+            self._due = []
+        check.is_cleared = not self._undone_layer(check, values)
+        if check.is_cleared and self._check is check:
+            self._check = None
+
+    def _judge_suspect(self, check: _Check, values: torch.Tensor) -> None:
+        if not check.is_cleared and (name := self._undone_layer(check, values)):
+            if self._undone:
+                raise UsageError(
+                    f"each step undoes the exchange of {name}, so the workers never learn from each "
+                    "other: the optimizer or the script writes the weights from a copy; "
+                    "keep that copy in the optimizer's state[parameter], or train the weights themselves"
+                )
+            self._undone = True
+
+    def _undone_layer(self, check: _Check, values: torch.Tensor) -> str | None:
+        """The first layer whose merge is undone; None unless `SHARE` of the merge is."""
         undone, merged = {}, 0
         for name, (merge, moved, written, later) in zip(
-            self._trained.layers, torch.split(values, list(map(len, self._samples())), dim=1)
+            self._trained.layers, torch.split(values, check.lengths, dim=1)
         ):
             inside = merge != 0
             merged += int(inside.sum())
@@ -126,14 +154,4 @@ class MergeCheck:
                 and moved[inside].norm() > LONGER * later[inside].norm()
             ):
                 undone[name] = int(inside.sum())
-        if undone and sum(undone.values()) >= SHARE * merged:
-            if check.suspect is None:
-                self._check = replace(check, suspect=first.clone(), stepped=[], merges=0)
-                return
-            if self._undone:
-                raise UsageError(
-                    f"each step undoes the exchange of {next(iter(undone))}, so the workers never learn from each "
-                    "other: the optimizer or the script writes the weights from a copy; "
-                    "keep that copy in the optimizer's state[parameter], or train the weights themselves"
-                )
-            self._undone = True
+        return next(iter(undone), None) if sum(undone.values()) >= SHARE * merged else None

@@ -11,8 +11,11 @@ from typing import Any
 
 import torch
 
+from laconic import _device
+from laconic._channel import group
 from laconic._checks.script_checks import short_list
 from laconic._exchange.buffers import COUNTER, Buffers
+from laconic._exchange.changes import checksum
 from laconic._exchange.exchange import Exchange
 from laconic._exchange.packing import STATISTICS
 from laconic._rounds.connection import Connection, Request
@@ -37,7 +40,8 @@ class StartComparison:
             "buffers": _digest(self._digests),
             "dealt": bool(connection.sharing.dealt_to),
         }
-        self._update: str | None = None  # the hash of the first round's result
+        self._update: str | None = None  # the hash of the first round's result, in a group's leader
+        self._awaits_updates = False
         peers.publish("start", self._own)
         peers.topics["digests"] = self._differing
         peers.offer_under("types", lambda: [self._digests, self._types])
@@ -139,7 +143,7 @@ class StartComparison:
             f"Worker {worker} has other buffers or frozen parameters than the run, and could copy none."
         )
 
-    def publish_update(self, exchange: Exchange) -> None:
+    def publish_update(self, exchange: Exchange, downloads: _device.Downloads) -> None:
         """Call it before each report. With `pace="own"`, `FirstSteps` compares the workers instead."""
         if (
             self._connection.round == self._connection.first_round
@@ -147,17 +151,21 @@ class StartComparison:
             and not self._connection.sharing.dealt_to
             and exchange.differs()
         ):
-            self._update = exchange.digest()
-            self._peers.publish("update", self._update)
+            self._awaits_updates = True
+            if not group.current.process:
+                sums = list(map(checksum, exchange.trained.tensors()))
+                downloads.add(torch.stack([each.to(sums[0].device) for each in sums]), self._publish_sums)
+
+    def _publish_sums(self, sums: torch.Tensor) -> None:
+        self._update = _digest(sums.tolist())
+        self._peers.publish("update", self._update)
 
     def compare_update(self) -> None:
         """Warns of workers whose first round had the same result. Call it after each merge."""
-        update, self._update = self._update, None
-        same = (
-            [str(k) for k, each in enumerate(self._peers.gather("update", update, wait=False)) if each == update]
-            if update
-            else []
-        )
+        if not self._awaits_updates:
+            return
+        self._awaits_updates, update = False, group.current.from_leader(lambda: self._update)
+        same = [str(k) for k, each in enumerate(self._peers.gather("update", update, wait=False)) if each == update]
         if len(same) > 1:
             self._connection.warn(
                 f"Workers {', '.join(same[:-1])} and {same[-1]} sent the same update, "

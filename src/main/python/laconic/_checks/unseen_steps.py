@@ -8,8 +8,8 @@ from __future__ import annotations
 import torch
 from torch.optim import Optimizer
 
-from laconic import _device
-from laconic._exchange.trained_parameters import as_real, sample
+from laconic._exchange.readings import Readings
+from laconic._exchange.trained_parameters import as_real, samples_of
 from laconic._rounds.connection import Connection
 from laconic._script.optimizers import parameters
 from laconic.errors import UsageError
@@ -27,6 +27,7 @@ class UnseenSteps:
         self._is_over = connection.sharing.workers == 1
         self._inner_steps = self._changes = 0
         self._before: list[torch.Tensor] = []
+        self._readings = Readings()
 
     def before_step(self, optimizer: Optimizer) -> None:
         self._is_over |= optimizer is self._counted
@@ -44,14 +45,19 @@ class UnseenSteps:
 
     def after_batch(self) -> None:
         """A forward pass may change a few tensors, such as an embedding with `max_norm`."""
-        changed = [not torch.equal(*pair) for pair in zip(self._before, self._samples())]
-        self._changes += 2 * sum(changed) > len(changed)
+        self._readings.poll()
+        pairs = zip(self._before, self._samples())
+        if changed := [(old != new).any() for old, new in pairs if (old.shape, old.device) == (new.shape, new.device)]:
+            self._readings.ask(torch.stack(changed), self._count_changes)
+
+    def _count_changes(self, changed: torch.Tensor) -> None:
+        self._changes += 2 * int(changed.sum()) > len(changed)
         if self._changes == STEPS_MAX:
             self._refuse("give it the optimizer that changes the weights, and call its step() outside a CUDA graph")
 
     def _samples(self) -> list[torch.Tensor]:
         watched = parameters(self._counted) if self._watches_weights and not self._is_over else []
-        return [_device.to_host(sample(as_real(p))).nan_to_num() for p in watched if p.requires_grad]
+        return [each.nan_to_num() for each in samples_of([as_real(p) for p in watched if p.requires_grad])]
 
     def _refuse(self, remedy: str) -> None:
         self._connection.fail(

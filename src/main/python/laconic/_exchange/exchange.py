@@ -7,7 +7,6 @@ sources is the other end.
 
 from __future__ import annotations
 
-import hashlib
 import math
 import mmap
 import tempfile
@@ -253,14 +252,6 @@ class Exchange:
             found = (differs(*own) for own in self.trained.own_parts(pieces))
             # Processes that read in step cannot stop early.
             return any(list(found) if self.trained.is_sharded else found)
-
-    @group.runs_on_leader
-    def digest(self) -> str:
-        """A hash of the leader's parameters."""
-        hashed = hashlib.sha1(usedforsecurity=False)
-        for tensor in self.trained.tensors():
-            hashed.update(_bytes(_device.to_host(tensor)))
-        return hashed.hexdigest()
 
     @contextmanager
     def preserving(self) -> Iterator[None]:

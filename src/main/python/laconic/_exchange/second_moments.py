@@ -21,6 +21,9 @@ from laconic._exchange.trained_parameters import TrainedParameters, as_real
 BLOCK = 1 << 20
 """About the most entries of a temporary tensor."""
 
+Step = torch.Tensor | float
+"""A fused optimizer counts its steps on the GPU."""
+
 
 class _Moments(NamedTuple):
     """What this process has of a parameter's state."""
@@ -31,7 +34,7 @@ class _Moments(NamedTuple):
     rows: slice
     betas: tuple[float, float]
     is_counted: bool  # true in one of the worker's processes that have these rows
-    step: float
+    step: Step
 
 
 def _inner(optimizer: Any) -> Any:
@@ -57,18 +60,17 @@ class SecondMoments:
         self._bounds = [0, *accumulate(shape[0] + math.prod(shape[1:]) * (len(shape) > 1) for shape in self._shapes)]
         self.size = self._bounds[-1]
         # by parameter: a step, and what `replace` had added to the factors by then
-        self._added: dict[int, tuple[float, torch.Tensor]] = {}
+        self._added: dict[int, tuple[Step, torch.Tensor]] = {}
 
-    def own(self, optimizers: Iterable[Optimizer]) -> torch.Tensor:
-        """This process's part of the factors that the site's own gradients give.
+    def own(self, optimizers: Iterable[Optimizer], downloads: _device.Downloads) -> torch.Tensor:
+        """This process's part of the factors that the site's own gradients give. They are there after `downloads.wait`.
 
         A common value would count again and again.
         """
-        factors, downloads = torch.zeros(self.size, dtype=torch.float32, device="cpu"), _device.Downloads()
+        factors = torch.zeros(self.size, dtype=torch.float32, device="cpu")
         for each in self._find(optimizers):
             if each.is_counted:
                 downloads.add(self._own(each) / (1 - each.betas[1] ** each.step), self._part(factors, each).copy_)
-        downloads.wait()
         return factors
 
     def forget_added(self) -> None:
@@ -81,10 +83,14 @@ class SecondMoments:
         So an entry keeps this share of its value, and of its first moment's square. The latter bounds the step by rate
         / √share.
         """
-        for each in self._find(optimizers):
+        found = self._find(optimizers)
+        uploaded = {
+            device: _device.upload(common, device, pin=True) for device in {each.second.device for each in found}
+        }
+        for each in found:
             own, shape = self._own(each), self._shapes[each.parameter]
             first_bias, bias = (1 - beta**each.step for beta in each.betas)
-            factors = _device.upload(self._part(common, each), each.second.device)
+            factors = self._part(uploaded[each.second.device], each)
             rows = (factors[each.rows] * bias).view(-1, *[1] * len(shape[1:]))
             columns = factors[shape[0] :].view(shape[1:]) if shape[1:] else factors.new_ones(())
             columns, height = columns / columns.mean().clamp(min=1e-30), max(1, BLOCK // columns.numel())
@@ -97,10 +103,12 @@ class SecondMoments:
         return factors[self._bounds[of.parameter] : self._bounds[of.parameter + 1]]
 
     def _own(self, of: _Moments) -> torch.Tensor:
-        step, added = self._added.get(of.parameter, (math.inf, 0))
+        if of.parameter not in self._added:
+            return self._factors(of).clamp_(min=0)
+        step, added = self._added[of.parameter]
         # In bfloat16 the product with 0.999 is rounded back to the former value.
         decay = of.betas[1] if 1 - of.betas[1] > torch.finfo(of.second.dtype).eps / 2 else 1
-        return self._factors(of).sub_(added * decay ** (of.step - step) if step <= of.step else 0).clamp_(min=0)
+        return self._factors(of).sub_(added * _left(decay, of.step - step)).clamp_(min=0)
 
     def _factors(self, of: _Moments) -> torch.Tensor:
         height, *others = self._shapes[of.parameter]
@@ -110,7 +118,6 @@ class SecondMoments:
 
     def _find(self, optimizers: Iterable[Optimizer]) -> list[_Moments]:
         found: list[_Moments] = []
-        downloads = _device.Downloads()  # A fused optimizer counts its steps on the GPU.
 
         def add(p: torch.Tensor, state: Mapping[str, Any], betas: Any, is_counted: bool) -> None:
             first, second = (as_real(sharded.local(state[key]).detach()) for key in ("exp_avg", "exp_avg_sq"))
@@ -124,7 +131,11 @@ class SecondMoments:
                 (float(betas[0]), float(betas[1])),
                 is_counted,
             )
-            downloads.add(torch.as_tensor(state["step"]), lambda step: found.append(_Moments(*fields, float(step))))
+            step = state["step"]
+            if torch.is_tensor(step) and not _device.is_on_host(step):
+                found.append(_Moments(*fields, step.clamp(min=1)))  # Before a first step the moments are zero.
+            elif step:
+                found.append(_Moments(*fields, float(step)))
 
         for outer in optimizers:
             optimizer = _inner(outer)
@@ -140,5 +151,11 @@ class SecondMoments:
                             settings["betas"],
                             optimizer is not outer or sharded.is_first_holder(p),
                         )
-        downloads.wait()
-        return [each for each in found if each.step and len(each.second)]
+        return [each for each in found if len(each.second)]
+
+
+def _left(decay: float, steps: Step) -> Step:
+    """The share of a value that so many steps leave. Nothing if the count has gone back, as after a load."""
+    if isinstance(steps, torch.Tensor):
+        return torch.where(steps >= 0, decay**steps, 0)
+    return decay**steps if steps >= 0 else 0

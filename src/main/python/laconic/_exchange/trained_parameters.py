@@ -165,6 +165,11 @@ def sample(tensor: torch.Tensor) -> torch.Tensor:
     return tensor.detach().reshape(-1)[:: tensor.numel() // SAMPLE | 1].to(torch.float32, copy=True)
 
 
+def samples_of(tensors: Sequence[torch.Tensor]) -> list[torch.Tensor]:
+    """The `sample` of each tensor, all on the first one's device."""
+    return [sample(each).to(tensors[0].device) for each in tensors]
+
+
 def as_real(tensor: torch.Tensor) -> torch.Tensor:
     """A real view of a tensor, with two values for each complex number."""
     return torch.view_as_real(tensor.resolve_conj()) if tensor.is_complex() else tensor

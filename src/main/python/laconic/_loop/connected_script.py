@@ -7,7 +7,6 @@ from collections.abc import Mapping
 from functools import partial
 from typing import Any
 
-from laconic import _device
 from laconic._channel.channel import Channel
 from laconic._channel.protocol import check
 from laconic._checks.first_steps import FirstSteps
@@ -127,9 +126,7 @@ class ConnectedScript:
 
     def flush_logged(self) -> None:
         """Sends what the script has logged since the last round. Of a group, only the first process does."""
-        downloads = _device.Downloads()
-        self.logged.download(downloads)
-        downloads.wait()
+        self.logged.fetch()
         self.tell_logged(self.logged.numbers.take())
 
     def report_position(self) -> None:

@@ -32,7 +32,6 @@ from laconic._loop.tally import Tally
 from laconic._loop.tensors import Tensors
 from laconic._pace.longer_epochs import LongerEpochs
 from laconic._pace.own_pace import OwnPace
-from laconic._recovery import moments
 from laconic._rounds.common_model import Weights
 from laconic._rounds.connection import Request
 from laconic._rounds.logged_metrics import LoggedMetrics
@@ -76,6 +75,8 @@ def note(values: Mapping[str, Any]) -> None:
         current.logged.note(values, current.position.step)
     else:
         _early.note(values, 0)
+    if not current or current.ended:  # No report will fetch them.
+        (current.logged if current else _early).fetch()
 
 
 def finish(error: BaseException | None) -> None:
@@ -185,7 +186,7 @@ class Loop(ConnectedScript):
         is_leader = not group.current.process
         if self.channel.is_child and is_leader:
             side_channel.serve(os.path.join(folder, "side"), gate, self.recovery.peer_states.moments_for_peer)
-        group.current.answer_leader(lambda parts: moments.answer_leader(self.objects.optimizers, parts))
+        group.current.answer_leader(self.recovery.answer_leader)
         return DealChannel(os.path.join(folder, "deals"), gate) if self.sharing.workers > 1 and is_leader else None
 
     def _join(self, request: Request) -> None:
@@ -195,6 +196,7 @@ class Loop(ConnectedScript):
         if request.get("gradients"):
             self.closure = ClosureSteps(self.connection, self.rounds, self.tensors.exchange, request.get("rate"))
         self.rounds.begin(request)
+        self.tensors.averages.is_repeatable = self.rounds.delay != AUTO
         self.plan.begin(is_on_cluster=request.get("folder") is not None)
         if request.get("keep"):
             self.recovery.saves.keep(request)

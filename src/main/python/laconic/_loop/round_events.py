@@ -57,7 +57,7 @@ class RoundEvents:
         parts.screen.collect(downloads)
         if parts.moments and parts.moments.take():
             parts.screen.on_common_moments(downloads)
-        parts.start_comparison.publish_update(self._tensors.exchange)
+        parts.start_comparison.publish_update(self._tensors.exchange, downloads)
         parts.health.look_at_moments(downloads)
         parts.tokens.collect(downloads)
         numbers = script.status.collect(script.logged, script.position.step, self._tensors.trained, downloads)
@@ -118,7 +118,7 @@ class RoundEvents:
         if parts.pace:
             parts.rate_comparison.compare(position.step)
         if parts.moments:
-            parts.moments.post(parts.screen.looks_healthy)
+            parts.moments.post(parts.screen.look_at_steps, bool(script.peers.devices))
         if request.get("keep"):
             parts.recovery.saves.keep(request)
         if request.get("depart") and not script.state.is_in(Phase.DEPARTING):

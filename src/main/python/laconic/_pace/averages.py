@@ -12,8 +12,8 @@ from typing import Any
 
 import torch
 
-from laconic import _device
 from laconic._exchange.mirrors import Mirrors
+from laconic._exchange.readings import Readings
 from laconic._exchange.trained_parameters import sample
 
 SAMPLED = 3
@@ -32,6 +32,7 @@ class Average:
         self._owner, self._mirror, self._mirrors, self._say = owner, mirror, mirrors, say
         self._is_moving = False  # A frozen reference model looks like an EMA.
         self._looks = 0
+        self._readings = Readings()
         self._kept: torch.Tensor | float = 1.0  # the share of the distance that the outstanding updates leave
         self._samples: list[torch.Tensor] = []
         self._counts: dict[str, Any] = {}
@@ -50,26 +51,31 @@ class Average:
         self._counts = {name: each + 0 for name, each in counts.items() if isinstance(each, (int, torch.Tensor))}
 
     @torch.no_grad()
-    def repeat(self, times: int) -> None:
-        """Repeats the script's update since `watch`.
+    def repeat(self, times: int, waits: bool) -> None:
+        """Repeats the script's update since `watch`. It looks ever more rarely for a first update.
 
-        It waits for a GPU only until it has seen a first update, and ever more rarely.
+        waits: whether such a look waits for a GPU. Else the first repetitions come some steps late.
         """
         pairs, self._looks = self.pairs(), self._looks + 1
         if not pairs or not self._samples:
             return
         self._kept = self._kept * (1 - self._share(pairs[-SAMPLED:])) ** times
         if not self._is_moving and (self._looks & (self._looks - 1) == 0 or self._looks % 32 == 0):
-            self._is_moving = bool(_device.to_host(self._kept) < 1)
-            if self._is_moving:
-                kind = type(self._owner).__name__
-                self._say(f"A {kind} follows the weights as an EMA, so it decays for all workers' steps.")
+            self._readings.ask(self._kept, self._note_kept)
+        if waits:
+            self._readings.wait()
+        self._readings.poll()
         for name, before in self._counts.items():
             setattr(self._owner, name, before + (getattr(self._owner, name) - before) * (1 + times))
         if self._is_moving:
             share, self._kept = 1 - self._kept, 1.0
             for mean, p in pairs:
                 mean.data.lerp_(p.to(mean), share.to(mean))
+
+    def _note_kept(self, kept: torch.Tensor) -> None:
+        if kept < 1 and not self._is_moving:
+            self._is_moving, kind = True, type(self._owner).__name__
+            self._say(f"A {kind} follows the weights as an EMA, so it decays for all workers' steps.")
 
     def _share(self, pairs: Sequence[tuple[torch.Tensor, torch.Tensor]]) -> torch.Tensor:
         """By least squares; zero for a change that does not point to the weights."""
@@ -90,6 +96,7 @@ class Averages:
         self._skipped = self._own = 0
         self._times = 0  # the other workers' batches for each of this one's. A thread may fetch several batches at once
         self._is_watching = False
+        self.is_repeatable = True  # whether the run must not depend on a GPU's timing
 
     def find(self, candidates: Iterable[Any]) -> None:
         """Follows the mirrors among these objects and their attributes."""
@@ -120,5 +127,5 @@ class Averages:
         if self._is_watching and self._own:
             (self._times, self._skipped), self._own = divmod(self._skipped, self._own), 0
         for each in self.all if self._is_watching and self._times else ():
-            each.repeat(self._times)
+            each.repeat(self._times, self.is_repeatable)
         self._is_watching = False

@@ -8,11 +8,13 @@ from __future__ import annotations
 
 import math
 from collections.abc import Callable
+from typing import NamedTuple
 
 import numpy as np
 import torch
 from torch.optim import Optimizer
 
+from laconic import _device
 from laconic._channel import group
 from laconic._exchange.second_moments import SecondMoments, is_adam
 from laconic._pace.sites import Sites
@@ -33,6 +35,16 @@ OF_SIGNS, TURNS_MAX = 0.15, 4
 SHARE_MIN = 1 / 16
 
 PENDING = b"?"
+
+Look = Callable[[_device.Downloads], Callable[[], bool]]
+"""Returns a function to call after `downloads.wait`. It says whether the steps since the last report may be shared."""
+
+
+class _Reading(NamedTuple):
+    downloads: _device.Downloads
+    factors: torch.Tensor
+    are_healthy: Callable[[], bool]
+    steps: int  # of this site so far
 
 
 class CommonMoments:
@@ -57,6 +69,7 @@ class CommonMoments:
         self._steps = self._posted_step = 0
         self._posted_round = -math.inf
         self._share: float | None = None  # this site's, while a post has no answer
+        self._reading: _Reading | None = None  # for the next post
 
     def _optimizers(self) -> list[Optimizer]:
         return [
@@ -71,22 +84,44 @@ class CommonMoments:
             for remark in dict.fromkeys(map(_remark, self._optimizers())):
                 self._connection.tell({"remark": remark})
 
-    def post(self, are_healthy: Callable[[], bool]) -> None:
-        """are_healthy: whether the steps since the last report may be shared."""
-        shares, round, steps = self._sites.shares, self._connection.round, self._steps - self._posted_step
+    def post(self, look: Look, is_on_device: bool) -> None:
+        """Call it after each merge. With the automatic settings, a GPU's factors are posted a round late.
+
+        They have then arrived, because they have left before a report.
+        """
+        if not self._reading:
+            self._reading = self._read_if_due(look)
+            if is_on_device and self._rounds.delay == AUTO:
+                return
+        reading, self._reading = self._reading, None
+        if reading:
+            reading.downloads.wait()
+            if reading.are_healthy():
+                self._post(reading)
+
+    def _read_if_due(self, look: Look) -> _Reading | None:
+        round, steps = self._connection.round, self._steps - self._posted_step
         if (
-            not shares
+            not self._sites.shares
             or not steps
             or self._share
             or 0 <= round - self._posted_round < self._turns * self._rounds.fragments
         ):
-            return
+            return None
         adams = list(filter(is_adam, self._optimizers()))
         memories = [1 / (1 - float(settings["betas"][1])) for each in adams for settings in each.param_groups]
-        if not adams or steps < min(OF_STEPS * self._steps, OF_MEMORY * min(memories)) or not are_healthy():
-            return
-        self._posted_step, self._posted_round = self._steps, round
-        factors = np.sum(group.current.all_gather(self._moments.own(adams).numpy()), axis=0)
+        if not adams or steps < min(OF_STEPS * self._steps, OF_MEMORY * min(memories)):
+            return None
+        downloads = _device.StagedDownloads()
+        reading = _Reading(downloads, self._moments.own(adams, downloads), look(downloads), self._steps)
+        downloads.start()
+        return reading
+
+    def _post(self, reading: _Reading) -> None:
+        shares, round = self._sites.shares, self._connection.round
+        assert shares
+        self._posted_step, self._posted_round = reading.steps, round
+        factors = np.sum(group.current.all_gather(reading.factors.numpy()), axis=0)
         if np.isfinite(factors).all():
             weights = [
                 count * (site == shares.site or site not in self._sites.absent)
@@ -98,6 +133,7 @@ class CommonMoments:
             self._share = max(SHARE_MIN, weights[shares.site] / sum(weights))
 
     def on_healed(self) -> None:
+        self._reading = None
         self._moments.forget_added()
 
     def take(self) -> bool:

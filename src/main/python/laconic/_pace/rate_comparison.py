@@ -12,10 +12,12 @@ import os
 import sys
 from collections import deque
 from collections.abc import Container
-from typing import Any
+from functools import partial
+from typing import Any, SupportsFloat
 
 import torch
 
+from laconic._exchange.readings import Readings
 from laconic._pace.site_schedules import REMEDY, TOLERANCE, exchanged_groups, highest_rate
 from laconic._pace.sites import Sites
 from laconic._rounds.connection import Connection
@@ -58,6 +60,7 @@ class RateComparison:
         # the lowest and the highest rate of the two steps on each side
         self._marks: dict[str, tuple[float, float]] = {}
         self._peak, self._last_moved, self._due = 0.0, 0, FIRST_COMPARISON
+        self._readings = Readings()
         self._is_admitted = "LACONIC_MAY_DIFFER" in os.environ  # with --allow-different
 
     def admit(self, settings: dict[str, Any]) -> None:
@@ -77,8 +80,17 @@ class RateComparison:
         groups = [
             group for each in self._objects.optimizers.values() for group in exchanged_groups(each, self._exchanged)
         ]
-        # A tensor may be on a GPU.
-        rate = highest_rate([each for each in groups if self._sites or not torch.is_tensor(each.get("lr"))])
+        rate = highest_rate([each for each in groups if not torch.is_tensor(each.get("lr"))])
+        tensors = [each["lr"].detach() for each in groups if self._sites and torch.is_tensor(each.get("lr"))]
+        if tensors:  # They may be on a GPU.
+            self._readings.poll()
+            highest = torch.stack([each.to(tensors[0].device).reshape(()) for each in tensors]).max().clamp(min=rate)
+            self._readings.ask(highest, partial(self._note, position))
+        else:
+            self._note(position, rate)
+
+    def _note(self, position: int, highest: SupportsFloat) -> None:
+        rate = float(highest)
         self._recent.append((position, rate))
         self._peak, self._last_moved = max(self._peak, rate), position if rate else self._last_moved
         (steps, rates), shares = zip(*self._recent), self._sites and self._sites.shares

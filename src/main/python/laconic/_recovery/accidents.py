@@ -86,11 +86,11 @@ class Accidents:
     def before_suspect(self) -> None:
         """A suspect is not to blame for a state that an earlier step has spoiled."""
         downloads = _device.Downloads()
-        self._before = downloads, self._look(downloads, with_logged=False)
+        self._before = downloads, self._look(downloads)
 
-    def _look(self, downloads: _device.Downloads, with_logged: bool = True) -> Callable[[], bool]:
+    def _look(self, downloads: _device.Downloads) -> Callable[[], bool]:
         """Returns a function to call after `downloads.wait`. It says whether the whole state was healthy."""
-        is_finite, is_usual = self._health.look_at_all(downloads), self._screen.look_at_steps(downloads, with_logged)
+        is_finite, is_usual = self._health.look_at_all(downloads), self._screen.look_at_steps(downloads)
 
         def is_healthy() -> bool:
             is_own_finite = is_finite()

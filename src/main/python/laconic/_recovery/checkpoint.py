@@ -65,9 +65,9 @@ class StateFiles:
     """A worker's saved states: the newest periodic one, and one beside each of the run's last two checkpoints.
 
     The leader saves. With a sharded model all processes make the same calls, and a file has whole tensors, so that any
-    group can read it. The training stands still until the system's cache has the bytes. A thread then waits for the
-    disk, and gives the file its checksum and its name. If `may_overlap` is set, that thread also writes the bytes of a
-    large state.
+    group can read it. A thread writes the bytes if `live_state` can detach them from the training. Else the training
+    stands still until the system's cache has them. That thread waits for the disk, and gives the file its checksum and
+    its name.
     """
 
     def __init__(
@@ -87,8 +87,8 @@ class StateFiles:
         self._error = ""  # of the last save that has failed
         self._seconds = 0.0  # the duration of the last periodic save
         self._completing: threading.Thread | None = None
-        self.may_overlap = False
-        self.devices: Sequence[torch.device] = ()  # from which that thread reads
+        self.may_overlap = False  # whether the optimizers' moments may be of several steps
+        self.devices: Sequence[torch.device] = ()  # the model's accelerators
         self.is_private = False  # whether a state has objects of this worker alone, and an error may quote them
 
     def newest(self, round: int, devices: Sequence[torch.device]) -> SavedState | None:
@@ -223,12 +223,13 @@ class StateFiles:
         After a failure the training continues, and the next save tries again.
         """
         try:
-            unwritten = live_state.detached(saved) if self.may_overlap and not self._is_sharded else None
+            unwritten = live_state.detached(saved, self.devices, self.may_overlap, self._is_sharded)
             if not unwritten:
                 self.wait()
                 saved = sharded.gathered(saved) if self._is_sharded else saved
-                if group.current.process:
-                    return
+            if group.current.process:
+                return
+            if not unwritten:
                 self._write_aside(saved)
         except Exception as error:  # noqa: BLE001 (a full disk, or any error of an object that cannot be pickled)
             self.wait()
@@ -249,23 +250,23 @@ class StateFiles:
             torch.save(saved, file)
 
     def _complete(
-        self, earlier: threading.Thread | None, unwritten: SavedState | None, path: str, then: Callable[[bool], None]
+        self,
+        earlier: threading.Thread | None,
+        unwritten: live_state.Detached | None,
+        path: str,
+        then: Callable[[bool], None],
     ) -> None:
         if earlier:
             earlier.join()
         try:
             if unwritten:
-                with (
-                    _device.own_streams(self.devices),
-                    _device.unlocked_downloads(live_state.moments_of(unwritten).values()),
-                ):
-                    self._write_aside(unwritten)
+                unwritten.write(self._write_aside)
             _checksums.add(f"{self._path}.new")
             with open(f"{self._path}.new", "r+b") as file:
                 os.fsync(file.fileno())
             os.replace(file.name, path)
             self._is_failing = False
-        except (OSError, RuntimeError) as error:
+        except (OSError, RuntimeError, EOFError) as error:
             self._fail(path, error)
         then(not self._is_failing)
 

@@ -1,59 +1,154 @@
-"""Lets a thread save a large optimizer's moments while the script trains on. A copy of them would need too much memory.
+"""Lets a thread save a state while the script trains on.
 
-The saved moments are then of several steps, as those that a returning worker copies. So this is only for runs that no
-one can repeat exactly.
+The thread gets a copy within the tensors' own devices, so the state is that of one step. If a device has no room for
+that copy, the thread reads the optimizers' moments while they change. They are then of several steps, as those that a
+returning worker copies. So that is only for runs that no one can repeat exactly.
 """
 
 from __future__ import annotations
 
 import io
 import pickle
-from typing import Any
+from collections import Counter
+from collections.abc import Callable, Iterable, Sequence
+from contextlib import suppress
+from itertools import count
+from typing import Any, NamedTuple
 
 import torch
 
 from laconic import _device
+from laconic._channel import group
+from laconic._exchange import sharded
 from laconic._recovery.saved_state import SavedState
+from laconic._script.saved_numbers import Unread
 
 MOMENTS = "exp_avg", "exp_avg_sq", "max_exp_avg_sq", "momentum_buffer"
 
 COPIED_MAX = 64 << 20
 """A state of up to so many bytes is quickly written, and quickly copied."""
 
+OF_FREE_MEMORY = 0.25
+"""A larger copy may take this share of a GPU's free memory."""
 
-def detached(saved: SavedState) -> SavedState | None:
-    """A copy of a state that shares the optimizers' moments.
+_saves = count()
+_shards: dict[int, list[tuple[torch.Tensor, torch.Tensor]]] = {}
+"""By the number of a save, this process's shards that are still to be written: each one's place, and its values."""
 
-    None if these are small, or if the other tensors are large.
+
+class Detached(NamedTuple):
+    """A state that no longer needs the training's thread."""
+
+    state: SavedState
+    tensors: list[torch.Tensor]  # those of `state`
+    devices: list[torch.device]
+    number: int | None  # for `write_shards`; None without shards
+
+    def write(self, write: Callable[[SavedState], None]) -> None:
+        """For the leader's thread."""
+        if self.number is not None:
+            try:
+                have_written = group.current.ask_followers(self.number)
+            finally:
+                write_shards(self.number)
+            if not all(have_written):
+                raise RuntimeError("a process of the worker could not read its shards")
+        with _device.own_streams(self.devices), _device.unlocked_downloads(self.tensors):
+            write(self.state)
+
+
+def write_shards(number: int) -> bool:
+    """Copies this process's rows of a save to the file that the group shares. For a second thread."""
+    shards = _shards.pop(number)
+    with _device.own_streams(_device.devices_of(values for _, values in shards)):
+        for place, values in shards:
+            place.copy_(values)
+    return True
+
+
+def detached(saved: SavedState, devices: Sequence[torch.device], may_mix: bool, is_sharded: bool) -> Detached | None:
+    """None if the training must stand still for the save, or if that is quicker. It waits for no GPU.
+
+    devices: the model's accelerators. may_mix: whether the moments may be of several steps. is_sharded: whether all
+    processes make this call.
     """
-    moments = moments_of(saved)
-    if _bytes(moments) <= COPIED_MAX:
+    moments = _moments_of(saved)
+    if not devices and not (may_mix and sum(map(_bytes, moments.values())) > COPIED_MAX):
         return None
-    others: dict[int, torch.Tensor] = {}
+    parts: dict[int, Any] = {}
+    rest, own = io.BytesIO(), None
 
     class Writer(pickle.Pickler):
         def persistent_id(self, value: Any) -> int | None:
-            if not isinstance(value, torch.Tensor):
+            if not isinstance(value, (torch.Tensor, Unread)):
                 return None
-            if id(value) not in moments:
-                others[id(value)] = value
+            parts[id(value)] = value
             return id(value)
 
-    class Reader(pickle.Unpickler):
-        def persistent_load(self, key: int) -> torch.Tensor:
-            return moments[key] if key in moments else others[key].detach().clone()
-
-    rest = io.BytesIO()
-    Writer(rest).dump(saved)
-    if _bytes(others) > COPIED_MAX or not _device.allow_threads(
-        _device.devices_of([*moments.values(), *others.values()])
-    ):
+    with suppress(Exception):  # The direct save reports an object that cannot be pickled, and needs no GPU memory.
+        Writer(rest).dump(saved)
+        tensors = {key: sharded.local(each) for key, each in parts.items() if isinstance(each, torch.Tensor)}
+        own = _kept(tensors, moments if may_mix else {})
+    if is_sharded and not all(group.current.all_gather(own is not None)) or own is None:
         return None
-    copied: SavedState = Reader(io.BytesIO(rest.getvalue())).load()
-    return copied
+    devices = list(dict.fromkeys([*devices, *_device.devices_of(own.values())]))
+    _device.hand_over(devices)
+    number = _divide({key: each for key, each in parts.items() if sharded.is_sharded(each)}, own)
+    parts.update(own)
+
+    class Reader(pickle.Unpickler):
+        def persistent_load(self, key: int) -> Any:
+            return parts[key]
+
+    return Detached(Reader(io.BytesIO(rest.getvalue())).load(), list(own.values()), devices, number)
 
 
-def moments_of(saved: SavedState) -> dict[int, torch.Tensor]:
+def _kept(tensors: dict[int, torch.Tensor], may_change: dict[int, torch.Tensor]) -> dict[int, torch.Tensor] | None:
+    """Copies of all tensors; or else of all but those that may change; or else None."""
+    are_ordinary = all(
+        type(each) in (torch.Tensor, torch.nn.Parameter) and not _device.is_paged(each) for each in tensors.values()
+    )
+    if not are_ordinary or not _device.allow_threads(_device.devices_of(tensors.values())):
+        return None
+    for copied in tensors, {key: each for key, each in tensors.items() if key not in may_change}:
+        if _have_room(copied.values()):
+            return {**tensors, **{key: _copy(each) for key, each in copied.items()}}
+    return None
+
+
+def _copy(tensor: torch.Tensor) -> torch.Tensor:
+    copy = tensor.detach().clone().requires_grad_(tensor.requires_grad)
+    return torch.nn.Parameter(copy, tensor.requires_grad) if isinstance(tensor, torch.nn.Parameter) else copy
+
+
+def _have_room(tensors: Iterable[torch.Tensor]) -> bool:
+    sizes: Counter[torch.device] = Counter()
+    for each in tensors:
+        sizes[each.device] += _bytes(each)
+    return all(size <= COPIED_MAX or size <= OF_FREE_MEMORY * _free(device) for device, size in sizes.items())
+
+
+def _free(device: torch.device) -> int:
+    """0 for the host, where a copy would stop the training."""
+    return sum(each["totalBytes"] - each["usedBytes"] for each in _device.gpu_memory([device]) or ())
+
+
+def _divide(divided: dict[int, torch.Tensor], own: dict[int, torch.Tensor]) -> int | None:
+    """Replaces this process's rows in `own` by whole tensors on the disk, which `write_shards` fills."""
+    if not divided:
+        return None
+    wholes = dict(zip(divided, sharded.on_disk([(each.shape, each.dtype) for each in divided.values()])))
+    _shards[number := next(_saves)] = [
+        (sharded.part(wholes[key], each), own[key].detach())
+        for key, each in divided.items()
+        if sharded.is_first_holder(each)
+    ]
+    own.update(wholes)
+    group.current.barrier()  # The leader's thread may ask at once.
+    return number
+
+
+def _moments_of(saved: SavedState) -> dict[int, torch.Tensor]:
     """By their ids."""
     states = [
         each for name in saved.get("groups", ()) for each in saved["states"].get(name, {}).get("state", {}).values()
@@ -62,9 +157,9 @@ def moments_of(saved: SavedState) -> dict[int, torch.Tensor]:
         id(each[key]): each[key]
         for each in states
         for key in MOMENTS
-        if isinstance(each, dict) and type(each.get(key)) is torch.Tensor
+        if isinstance(each, dict) and type(sharded.local(each.get(key))) is torch.Tensor
     }
 
 
-def _bytes(tensors: dict[int, torch.Tensor]) -> int:
-    return sum(each.numel() * each.element_size() for each in tensors.values())
+def _bytes(tensor: torch.Tensor) -> int:
+    return tensor.numel() * tensor.element_size()

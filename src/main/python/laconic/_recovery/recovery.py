@@ -14,7 +14,7 @@ from typing import Any
 
 from laconic._channel import group
 from laconic._data import generators
-from laconic._recovery import moments, site_identity, site_state
+from laconic._recovery import live_state, moments, site_identity, site_state
 from laconic._recovery.checkpoint import StateFiles
 from laconic._recovery.damage import Damage
 from laconic._recovery.loop_parts import LoopParts
@@ -56,6 +56,12 @@ class Recovery:
         self.needs_restart = False  # whether the script can catch up only as a new process, as with a trainer
         # makes a site's noise new in each process: equal noise in two updates would cancel
         self.salt: tuple[int, ...] = ()
+
+    def answer_leader(self, question: int | list[moments.Part]) -> object:
+        """In a follower's thread. question: the number of a save, or what a returning worker has asked for."""
+        if isinstance(question, int):
+            return live_state.write_shards(question)
+        return moments.answer_leader(self._objects.optimizers, question)
 
     def prepare(self, request: Request) -> dict[str, Any]:
         """Reads this worker's state, and copies a peer's moments if its own are too old.
@@ -157,7 +163,8 @@ class Recovery:
         worker, round = connection.sharing.worker, connection.round
         self._check_return(round)
         self._use_folders(request, has_begun=round > connection.first_round)
-        self.saves.files.may_overlap, self.saves.files.devices = rounds.delay == AUTO, self._peers.devices
+        for files in self.saves.files, self.saves.spare:
+            files.may_overlap, files.devices = rounds.delay == AUTO, self._peers.devices
         if self._read:  # A large save right after the return would stop the others.
             self.saves.files.pause_after(
                 sum(p.numel() for p in self._objects.tensors if p.requires_grad) / SAVED_PER_SECOND

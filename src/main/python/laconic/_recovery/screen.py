@@ -12,7 +12,7 @@ from __future__ import annotations
 import time
 from collections.abc import Callable
 from operator import attrgetter
-from typing import Any
+from typing import Any, NamedTuple
 
 from laconic import _device
 from laconic._channel import group
@@ -70,6 +70,14 @@ WITHDRAWN = -1
 """The step of a worker that is set aside. It has no sizes."""
 
 
+class _LateLook(NamedTuple):
+    """Sizes for the witnesses, on their way from a GPU."""
+
+    downloads: _device.StagedDownloads
+    read: Callable[[], Sizes]
+    step: int
+
+
 class Screen:
     """All processes of a worker make the same calls, and get the same verdicts."""
 
@@ -95,8 +103,10 @@ class Screen:
         self._read: Callable[[], Sizes] | None = None  # the sizes of the report that is being made
         self._read_shared: Callable[[], dict[str, Size]] | None = None
         self._step = self._steps = self._published_steps = 0  # the highest; those since the last report
+        self._read_step = 0  # the highest step of the report that is being made
         self._rounds_in_turn = self._probation = 0
         self._published_at = 0.0
+        self._late: _LateLook | None = None
         self._has_asked = self._is_compared = self._has_saved_peak = False
         self._last_heard: list[Witness] = []
         self.is_in_accident = False  # from an accident until the next healthy report
@@ -114,7 +124,8 @@ class Screen:
 
     def collect(self, downloads: _device.Downloads) -> None:
         """Begins to measure a report. A change without a step is measured with the next step."""
-        self._read = self._read_shared = None
+        self._read = self._read_shared = self._late = None
+        self._read_step = self._step
         if self.is_on and self._steps:
             self._read = self._gauge.read(self._steps, downloads, restarts=True)
             self._steps = self._published_steps = 0
@@ -124,25 +135,28 @@ class Screen:
         if self.is_on:
             self._read_shared = self._gauge.read_moments(downloads)
 
-    def looks_healthy(self) -> bool:
-        """Whether the steps since the last report raise no suspicion. It waits for a GPU."""
-        downloads = _device.Downloads()
-        is_healthy = self.look_at_steps(downloads)
-        downloads.wait()
-        return is_healthy()
-
-    def look_at_steps(self, downloads: _device.Downloads, with_logged: bool = True) -> Callable[[], bool]:
-        """As `looks_healthy`, but with a function to call after `downloads.wait`. with_logged: as in `Gauge.read`."""
+    def look_at_steps(self, downloads: _device.Downloads) -> Callable[[], bool]:
+        """Returns a function to call after `downloads.wait`. It says whether the steps since the last report raise no
+        suspicion."""
         if not (self.is_on and self._steps):
             return lambda: True
-        read = self._gauge.read(self._steps, downloads, with_logged=with_logged)
+        read = self._gauge.read(self._steps, downloads)
         return lambda: not self._is_doubtful(self._of_worker(read))
 
     def publish_if_late(self, waits: bool) -> None:
         """Call it while the round's answer is missing. waits: whether the loop is about to wait for that answer."""
+        self._finish_late_look(waits)
         is_due = waits or time.monotonic() - self._published_at > LATE_SECONDS
-        if self.is_on and is_due and self._steps > self._published_steps and self.channel:
-            self._publish(self._look())
+        if self.is_on and is_due and self._steps > self._published_steps and self.channel and not self._late:
+            downloads, self._published_steps = _device.StagedDownloads(), self._steps
+            self._late = _LateLook(downloads, self._gauge.read(self._steps, downloads), self._step)
+            self._finish_late_look(waits)
+
+    def _finish_late_look(self, waits: bool) -> None:
+        if (late := self._late) and (late.downloads.has_landed() or waits):
+            self._late = None
+            late.downloads.wait()
+            self._publish(late.read(), late.step)
 
     def judge(self) -> str | None:
         """Call it after the report's downloads. Returns the words for an accident; None for a healthy report."""
@@ -176,12 +190,6 @@ class Screen:
         set_aside = sum(each["step"] == WITHDRAWN for each in heard)
         return witnesses, max(len(witnesses), self._connection.reachable_workers - 1 - set_aside)
 
-    def _look(self) -> Sizes:
-        downloads = _device.Downloads()
-        read = self._gauge.read(self._steps, downloads)
-        downloads.wait()
-        return read()
-
     def _of_worker(self, read: Callable[[], Sizes]) -> Sizes:
         shards = self._exchange.trained.on_holders(read)
         if len(shards) == 1:
@@ -194,7 +202,7 @@ class Screen:
         self._has_saved_peak |= update.peak > 0 and not update.is_established
         jumps = self._jumps(sizes)
         if jumps or self._is_news(sizes):
-            self._publish(sizes)
+            self._publish(sizes, self._read_step)
         # A process's own history means nothing until the witnesses have confirmed it.
         doubtful = jumps if self._is_compared and not self._probation else self._judged()
         asked = [name for name in doubtful if name in self._faults and sizes.by_name[name].trimmed]
@@ -203,7 +211,7 @@ class Screen:
         self._probation = PROBATION_REPORTS if excess else max(0, self._probation - 1)
         self._gauge.losses_needed = 1 if self._probation else LOSSES  # Else each trial would send several steps.
         if excess:
-            self._publish(None)
+            self._publish(None, self._read_step)
             return excess
         loss = self._yardsticks[LOSS]
         has_loss_jumped = loss.is_established and sizes.by_name[LOSS].exceeds(LOSS_JUMP * loss.recent)
@@ -289,7 +297,7 @@ class Screen:
         while True:
             witnesses, expected = self._witnesses()
             against = [each for each in witnesses if self._exceeded(sizes, names, each)]
-            certain = [each for each in against if each["step"] >= self._step]
+            certain = [each for each in against if each["step"] >= self._read_step]
             is_decided = 2 * (len(witnesses) - len(against)) >= expected or 2 * len(certain) > expected
             if is_decided or self._connection.ended or group.current.from_leader(lambda: time.monotonic() > deadline):
                 break
@@ -313,9 +321,9 @@ class Screen:
     def _is_confirmed(self) -> bool:
         return self._is_compared or self._has_saved_peak
 
-    def _own(self, sizes: Sizes | None) -> Witness:
+    def _own(self, sizes: Sizes | None, step: int) -> Witness:
         return {
-            "step": self._step,
+            "step": step,
             "largest": {
                 name: max(each.largest, sizes.by_name[name].whole, sizes.by_name[name].unweighted)
                 if sizes
@@ -325,10 +333,11 @@ class Screen:
             "peaks": {name: each.peak for name, each in self._yardsticks.items()},
         }
 
-    def _publish(self, sizes: Sizes | None) -> None:
+    def _publish(self, sizes: Sizes | None, step: int) -> None:
+        """step: up to which the sizes have seen this worker's steps."""
         if self.channel:
-            self.channel.publish_sizes(self._own(sizes))
-        self._published_at, self._published_steps = time.monotonic(), self._steps
+            self.channel.publish_sizes(self._own(sizes, step))
+        self._published_at = time.monotonic()
 
 
 def _words(name: str, ratio: float, compared: str) -> str:

@@ -115,19 +115,13 @@ class Gauge:
         self.losses_needed = LOSSES  # for their median
         self._matrices, self._vectors, self._variances = _Sampler(), _Sampler(), _Sampler()
 
-    def read(
-        self, steps: int, downloads: _device.Downloads, restarts: bool = False, with_logged: bool = True
-    ) -> Callable[[], Sizes]:
-        """Returns a function to call after `downloads.wait`. restarts: as in `Motion.look`.
-
-        with_logged: whether to fetch the logged numbers, too. A report before that wait would miss them.
-        """
+    def read(self, steps: int, downloads: _device.Downloads, restarts: bool = False) -> Callable[[], Sizes]:
+        """Returns a function to call after `downloads.wait`. restarts: as in `Motion.look`."""
         origin, now = (motion.download(each, downloads) for each in self._motion.look(restarts))
         moments = self.read_moments(downloads)
         names = [name for name in self._buffers.changed if name.endswith(VARIANCE)]
         variances = self._variances.read([self._buffers[name] for name in _spread(names)], downloads) if names else []
-        if with_logged:
-            self._logged.download(downloads)
+        losses = self._logged.read_losses(downloads)
         steps, weight = max(1, steps), self._tokens.usual_weight or 1
         at_full_rate = self._normalized_rate() * steps ** (1 - GROWTH_WITH_STEPS)
 
@@ -142,7 +136,7 @@ class Gauge:
             update = update._replace(least=at_full_rate, unweighted=update.whole / min(1, weight))
             others = {
                 STATISTICS: _size_of_squares(variances),
-                LOSS: _size_of_losses(self._logged.last_losses, self.losses_needed),
+                LOSS: _size_of_losses(losses, self.losses_needed),
             }
             return Sizes({UPDATE: update, **moments(), **others}, has_exploded)
 

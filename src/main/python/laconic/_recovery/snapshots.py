@@ -18,7 +18,7 @@ from laconic._recovery.saved_state import SavedState, position_of
 from laconic._recovery.skips import Skips
 from laconic._rounds.frozen_norms import FrozenNorms
 from laconic._rounds.rounds import AUTO
-from laconic._script import object_states
+from laconic._script import object_states, saved_numbers
 from laconic.errors import UsageError
 
 
@@ -47,7 +47,8 @@ class Snapshots:
     def follow(self, pace: OwnPace) -> None:
         def on_over(lane: int, is_settled: Callable[[], bool]) -> None:
             if pace.is_leading(lane) and self.is_saver and self.has_current_state() and not self._objects.sharded:
-                self._pass_ends.add(is_settled, self._place())
+                with saved_numbers.for_file():
+                    self._pass_ends.add(is_settled, self._place())
 
         def on_met(is_last: bool) -> None:
             pace.lanes.on_meeting(is_last)
@@ -81,7 +82,9 @@ class Snapshots:
         return self._late.completed(place)
 
     def saved(self) -> SavedState:
-        return self._pass_ends.rewound(self.current())
+        """Only for a file."""
+        with saved_numbers.for_file():
+            return self._pass_ends.rewound(self.current())
 
     def current(self) -> SavedState:
         buffers = self._buffers

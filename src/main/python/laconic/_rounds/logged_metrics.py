@@ -34,10 +34,10 @@ class LoggedMetrics:
     def __init__(self) -> None:
         self._means: dict[str, list[float]] = {}
         # copies, because the script may overwrite its tensor, each with what uses its value
-        self._on_device: list[tuple[torch.Tensor, Callable[[Any], None]]] = []
+        self._on_device: list[tuple[torch.Tensor, Callable[[float], None]]] = []
         self.numbers = LoggedNumbers()
         self.counts: dict[str, int] = {}
-        self.last_losses: deque[float] = deque(maxlen=LOSSES)
+        self.last_losses: deque[torch.Tensor | float] = deque(maxlen=LOSSES)  # A tensor is on a GPU.
         self._earlier = deque([(time.monotonic(), dict(self.counts))], maxlen=ROUNDS)
 
     def add(self, numbers: dict[str, Any], step: int | None = None) -> None:
@@ -51,32 +51,50 @@ class LoggedMetrics:
                     self.counts[name] = self.counts.get(name, 0) + value
                 if step is not None:
                     self.numbers.add(name, step, float(value))
-            elif isinstance(value, torch.Tensor) and not _device.is_on_host(value):
-                self._on_device.append((value.detach().clone(), partial(self._measure, name, step)))
             else:
-                self._measure(name, step, value.detach() if isinstance(value, torch.Tensor) else value)
+                kept = self._use(value, partial(self._measure, name, step))
+                if name == "loss":
+                    self.last_losses.append(kept)
+
+    def _use(self, value: Any, use: Callable[[float], None]) -> torch.Tensor | float:
+        """Calls `use` now, or for a value on a GPU after its download. Returns the number, or a copy on that GPU."""
+        if isinstance(value, torch.Tensor) and not _device.is_on_host(value):
+            self._on_device.append((value.detach().clone(), use))
+            return self._on_device[-1][0]
+        use(number := float(value.detach() if isinstance(value, torch.Tensor) else value))
+        return number
 
     def note(self, values: Mapping[str, Any], step: int) -> None:
         """Keeps numbers only for `logged.csv`, such as a trainer's. Skips texts, images and lists."""
         for name, value in values.items():
-            if isinstance(value, torch.Tensor):
-                value = _device.to_host(value.detach()) if value.numel() == 1 else None
-            if hasattr(value, "__float__"):
+            is_number = not isinstance(value, torch.Tensor) or value.numel() == 1 and not value.is_complex()
+            if is_number and hasattr(value, "__float__"):
                 with suppress(TypeError, ValueError, RuntimeError):  # an array, or a complex number
-                    self.numbers.add(str(name), step, float(value))
+                    self._use(value, partial(self.numbers.add, str(name), step))
 
-    def _measure(self, name: str, step: int | None, value: Any) -> None:
+    def _measure(self, name: str, step: int | None, value: float) -> None:
         if step is not None:
-            self.numbers.add(name, step, float(value))
-        self._means.setdefault(name, []).append(float(value))
-        if name == "loss":
-            self.last_losses.append(float(value))
+            self.numbers.add(name, step, value)
+        self._means.setdefault(name, []).append(value)
 
     def download(self, downloads: _device.Downloads) -> None:
         """Fetches the values that are on a GPU. `take` has them after `downloads.wait`."""
         for value, use in self._on_device:
-            downloads.add(value, use)
+            downloads.add(value, partial(_use_number, use))
         self._on_device.clear()
+
+    def fetch(self) -> None:
+        """As `download`, and waits."""
+        self.download(downloads := _device.Downloads())
+        downloads.wait()
+
+    def read_losses(self, downloads: _device.Downloads) -> list[float]:
+        """Returns a list that has the present `last_losses` after `downloads.wait`, in any order."""
+        losses = [each for each in self.last_losses if not isinstance(each, torch.Tensor)]
+        for each in self.last_losses:
+            if isinstance(each, torch.Tensor):
+                downloads.add(each, partial(_use_number, losses.append))
+        return losses
 
     def take(self) -> dict[str, float]:
         """Each measurement's mean since the last call, and each counter's rate per second over the last `ROUNDS`
@@ -91,3 +109,7 @@ class LoggedMetrics:
             self._earlier.clear()
         self._earlier.append((now, dict(self.counts)))
         return {name: value for name, value in taken.items() if COLUMN.fullmatch(name)}
+
+
+def _use_number(use: Callable[[float], None], value: torch.Tensor) -> None:
+    use(float(value))

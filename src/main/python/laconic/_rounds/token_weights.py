@@ -18,6 +18,7 @@ from laconic._rounds.connection import Connection
 from laconic._rounds.meetings import Meetings
 from laconic._rounds.peers import Peers
 from laconic._rounds.rounds import AUTO, Rounds
+from laconic._script.saved_numbers import number
 
 HORIZON = 100
 """A running mean follows about so many steps."""
@@ -95,9 +96,8 @@ class TokenWeights:
         self._posted = None
 
     def saved(self) -> dict[str, Any]:
-        own = _device.to_host(self._own) if isinstance(self._own, torch.Tensor) else self._own
         means, steps = [[*each] for each in self._means.items()], [self._steps, self._heard_steps]
-        return {"worker": self._connection.sharing.worker, "own": float(own), "steps": steps, "means": means}
+        return {"worker": self._connection.sharing.worker, "own": number(self._own), "steps": steps, "means": means}
 
     def restore(self, saved: dict[str, Any]) -> None:
         """saved: this worker's state, or another one's."""

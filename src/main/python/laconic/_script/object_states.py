@@ -13,7 +13,7 @@ from torch.optim import Optimizer
 
 from laconic import _device
 from laconic._exchange import sharded
-from laconic._script import in_place, schedulers
+from laconic._script import in_place, saved_numbers, schedulers
 from laconic._script.optimizers import inner, parameters
 from laconic._script.position import Position
 from laconic.errors import UsageError
@@ -33,7 +33,7 @@ def check(state: Mapping[str, Any] | None) -> dict[str, Any]:
 
 
 def states_of(objects: Mapping[str, Any]) -> dict[str, Any]:
-    return {name: each if isinstance(each, dict) else each.state_dict() for name, each in objects.items()}
+    return {name: each if isinstance(each, dict) else saved_numbers.state_of(each) for name, each in objects.items()}
 
 
 def merged(own: Any, peers: Any) -> Any:

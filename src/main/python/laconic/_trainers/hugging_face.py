@@ -20,6 +20,7 @@ from laconic._exchange import sharded
 from laconic._exchange.model_file import unwrapped
 from laconic._loop.settings import LoopSettings
 from laconic._pace.longer_epochs import LongerEpochs
+from laconic._script.saved_numbers import number
 from laconic._script.script_model import SHARDED
 from laconic._trainers import versions
 from laconic._trainers.best_checkpoint import BestCheckpoint
@@ -88,7 +89,7 @@ class HuggingFaceLoop(TrainerLoop):
         callbacks = {type(each).__name__: each.state()["attributes"] for each in self._stateful_callbacks()}
         own = {
             "stream": [self._epoch, self._epoch_began],
-            "loss": [float(self._run_loss.total), int(self._run_loss.steps)],
+            "loss": [number(self._run_loss.total), number(self._run_loss.steps)],
             **self._targets.saved(),
         }
         return {"state": dataclasses.asdict(self.trainer.state), "callbacks": callbacks, **own}
