@@ -11,6 +11,7 @@ from dealer import SiteDealer
 
 from laconic import tensorfile
 from laconic._data import generators
+from laconic._exchange.finite import Finite
 from laconic._exchange.local_tensors import LocalTensors
 from laconic._recovery import site_identity
 
@@ -178,7 +179,7 @@ def test_a_tied_tensor_is_local_under_all_names_and_is_healed():
     local, initial = LocalTensors(model, ["1.*"]), model[1].bias.tolist()
     for p in model.parameters():
         p.data.fill_(torch.nan)
-    local.heal({"1.weight": torch.ones(2, 2)}, all_trained=False)
+    local.heal({"1.weight": torch.ones(2, 2)}, all_trained=False, are_finite=Finite())
     assert (
         [name for name, p in model.named_parameters() if id(p) not in local.ids()] == ["0.bias"]
         and model[1].bias.tolist() == initial

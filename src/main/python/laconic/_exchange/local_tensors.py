@@ -16,6 +16,7 @@ import torch
 
 from laconic import _device
 from laconic._exchange import model_file, sharded
+from laconic._exchange.finite import Finite
 from laconic._exchange.packing import STATISTICS
 from laconic.errors import UsageError
 
@@ -99,16 +100,16 @@ class LocalTensors:
                 container[key].copy_(original)
 
     @torch.no_grad()
-    def heal(self, saved: Mapping[str, torch.Tensor], all_trained: bool) -> None:
+    def heal(self, saved: Mapping[str, torch.Tensor], all_trained: bool, are_finite: Finite) -> None:
         """Gives a tensor that is not finite its saved values, or else its initial ones.
 
         all_trained: whether to do that for all that a step changes.
         """
         for name, tensor in self.tensors().items():
-            if all_trained and (tensor.requires_grad or name.endswith(STATISTICS)) or not _is_finite(tensor):
+            if all_trained and (tensor.requires_grad or name.endswith(STATISTICS)) or not are_finite(tensor):
                 for earlier in saved.get(name), self._initial.get(name):
-                    if earlier is not None and earlier.shape == tensor.shape and _is_finite(earlier):
-                        tensor.copy_(earlier)
+                    if earlier is not None and earlier.shape == tensor.shape and are_finite(earlier):
+                        tensor.copy_(_device.upload(earlier, tensor.device))
                         break
 
 
@@ -136,10 +137,6 @@ def _with_originals(average: torch.nn.Module, model: torch.nn.Module) -> Iterato
     for name, container, key in _places_of(average):
         if container[key] is not None:
             yield (name, container, key), parameters.get(id(container[key]), named.get(name))
-
-
-def _is_finite(tensor: torch.Tensor) -> bool:
-    return bool(_device.to_host(tensor.isfinite().all()))
 
 
 def site_file(site: str) -> str:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from typing import Any
 
 import torch
@@ -14,6 +14,7 @@ from laconic._channel import group
 from laconic._exchange import sharded
 from laconic._exchange.buffers import Buffers
 from laconic._exchange.exchange import Exchange
+from laconic._exchange.finite import Finite
 from laconic._exchange.packing import STATISTICS
 from laconic._pace.averages import Averages
 from laconic._script import in_place, optimizers
@@ -86,32 +87,41 @@ class Health:
         is_finite: whether no NaN shows which values are spoiled. Then all that the steps have changed is replaced.
         trusts_saved: with False, the moments begin anew.
         """
+        buffers, local = {**saved.get("buffers", {}), **self._statistics}, saved.get("local", {})
+        are_finite = Finite([*self._to_check(), *filter(torch.is_floating_point, buffers.values()), *local.values()])
         self._exchange.restart()
         for name, optimizer in self._objects.optimizers.items():
             moments = saved.get("states", {}).get(name, {}).get("state", {}) if trusts_saved else {}
-            self._heal_moments(optimizer, moments, name in self._eager, is_finite)
+            self._heal_moments(optimizer, moments, name in self._eager, is_finite, are_finite)
         self._exchange.copies.reset()
-        self._buffers.local.heal(saved.get("local", {}), is_finite)
+        self._buffers.local.heal(local, is_finite, are_finite)
         for mean, p in [pair for each in self._averages.all for pair in each.pairs()]:
             is_healthy = (
                 mean.abs() <= AVERAGE_OVER_WEIGHTS * p.abs().max().to(mean.device) if is_finite else mean.isfinite()
             )
             mean.copy_(torch.where(is_healthy, mean, p.to(mean)))
-        self._heal_buffers({**saved.get("buffers", {}), **self._statistics}, is_finite)
+        self._heal_buffers(buffers, is_finite, are_finite)
 
-    def _heal_buffers(self, saved: Mapping[str, torch.Tensor], is_finite: bool) -> None:
-        for name, tensor in self._buffers.values(self._buffers.changed).items():
+    def _to_check(self) -> Iterator[torch.Tensor]:
+        for optimizer in self._objects.optimizers.values():
+            for state in optimizers.inner(optimizer).state.values():
+                yield from _moments(state)
+        yield from filter(torch.is_floating_point, self._buffers.values(self._buffers.changed, detached=False).values())
+        yield from self._buffers.local.tensors().values()
+
+    def _heal_buffers(self, saved: Mapping[str, torch.Tensor], is_finite: bool, are_finite: Finite) -> None:
+        for name, tensor in self._buffers.values(self._buffers.changed, detached=False).items():
             earlier = saved.get(name)
-            is_suspect = is_finite and (name.endswith(STATISTICS) or id(self._buffers[name]) in self._buffers.stepped)
-            if not tensor.is_floating_point() or not is_suspect and _are_finite([tensor]):
+            is_suspect = is_finite and (name.endswith(STATISTICS) or id(tensor) in self._buffers.stepped)
+            if not tensor.is_floating_point() or not is_suspect and are_finite(tensor):
                 continue
-            if earlier is not None and earlier.shape == tensor.shape and _are_finite([earlier]):
-                tensor.copy_(earlier)
+            if earlier is not None and earlier.shape == tensor.shape and are_finite(earlier):
+                _assign(tensor, earlier)
             elif name.endswith(STATISTICS):
                 tensor.fill_(name.endswith("var"))
 
     def _heal_moments(
-        self, optimizer: Optimizer, saved: Mapping[int, Any], is_eager: bool, are_all_spoiled: bool
+        self, optimizer: Optimizer, saved: Mapping[int, Any], is_eager: bool, are_all_spoiled: bool, are_finite: Finite
     ) -> None:
         """A parameter gets its saved moments.
 
@@ -123,13 +133,13 @@ class Health:
                 sharded.local(p.grad).nan_to_num_(0, 0, 0)
             state, earlier = inner.state.get(p, {}), dict(saved.get(index, {}))
             earlier.update(earlier.pop(NESTED_MOMENTS, {}))
-            is_healthy = not state or not are_all_spoiled and _are_finite(_moments(state))
+            is_healthy = not state or not are_all_spoiled and are_finite(*_moments(state))
             if all(group.current.all_gather(is_healthy)) if sharded.is_sharded(p) else is_healthy:
                 continue
-            if _shapes(earlier) == _shapes(state) and _are_finite(_moments(earlier)):
+            if _shapes(earlier) == _shapes(state) and are_finite(*_moments(earlier)):
                 state.update(
                     {
-                        key: sharded.assign(state[key], each) if torch.is_tensor(state[key]) else each
+                        key: _assign(state[key], each) if torch.is_tensor(state[key]) else each
                         for key, each in earlier.items()
                     }
                 )
@@ -156,5 +166,8 @@ def _moments(state: Any) -> list[torch.Tensor]:
     return [each for each in values if torch.is_tensor(each) and each.is_floating_point() and _device.is_plain(each)]
 
 
-def _are_finite(tensors: Iterable[torch.Tensor]) -> bool:
-    return all(_device.to_host(each.isfinite().all()) for each in tensors)
+def _assign(tensor: torch.Tensor, whole: torch.Tensor) -> torch.Tensor:
+    """As `sharded.assign`, without a wait."""
+    own = sharded.local(tensor).detach()
+    own.copy_(_device.upload(sharded.part(whole, tensor), own.device))
+    return tensor
