@@ -39,6 +39,9 @@ SAMPLED_MAX = 32
 A large base has hundreds, and each costs several kernels.
 """
 
+PINNED_MAX = 4 << 20
+"""A larger tensor is loaded without pinned memory, and the GPU waits for it."""
+
 HASHED_MAX = 1 << 16  # A parameter with more values gets a checksum, which needs no copy to the host.
 
 
@@ -306,7 +309,7 @@ class Buffers:
         else:
             tensor, values = sharded.local(tensor), sharded.part(values, tensor)
             with torch.inference_mode(tensor.is_inference()), torch.no_grad():
-                tensor.copy_(_device.upload(values, tensor.device))
+                tensor.copy_(_device.upload(values, tensor.device, pin=values.nbytes <= PINNED_MAX))
         self._changes.accept(name, tensor, values)
 
     def digests(self) -> dict[str, str]:

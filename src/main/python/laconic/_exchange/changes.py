@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Container, Mapping
-from itertools import count
+from collections.abc import Callable, Container, Mapping, Sequence
+from functools import partial
+from itertools import accumulate, count
 from typing import NamedTuple
 
 import torch
@@ -51,17 +52,16 @@ class Changes:
         """
         versions = {name: _version(tensor) for name, tensor in tensors.items()}
         touched = {name for name in tensors if name not in self._seen or self._seen[name].version != versions[name]}
-        sums = {
-            (name, "sample"): checksum(_sample(tensor))
-            for name, tensor in tensors.items()
-            if name in touched or name not in resting
-        }
-        sums.update({(name, "all"): checksum(tensors[name]) for name in touched if name not in changing})
         numbers: dict[tuple[str, str], int] = {}
-        for device in {each.device for each in sums.values()}:
-            keys = [key for key, each in sums.items() if each.device == device]
-            stacked = torch.stack([sums[key] for key in keys])
-            downloads.add(stacked, lambda values, keys=keys: numbers.update(zip(keys, values.tolist())))  # type: ignore[misc]
+        samples: dict[tuple[torch.device, int], dict[tuple[str, str], torch.Tensor]] = {}
+        for name, tensor in tensors.items():
+            if name in touched or name not in resting:
+                samples.setdefault((tensor.device, tensor.element_size()), {})[name, "sample"] = _sample(tensor)
+        for alike in samples.values():
+            downloads.add(_checksums(list(alike.values())), partial(_note, numbers, list(alike)))
+        for name in touched:
+            if name not in changing:
+                downloads.add(checksum(tensors[name])[None], partial(_note, numbers, [(name, "all")]))
 
         def changed() -> list[str]:
             before, self._seen = self._seen, {}
@@ -107,6 +107,23 @@ def _version(tensor: torch.Tensor) -> _Version:
 
 def _sample(tensor: torch.Tensor) -> torch.Tensor:
     return tensor.detach().reshape(-1)[:: tensor.numel() // SAMPLE | 1]  # odd, so that the sample is not one column
+
+
+def _note(numbers: dict[tuple[str, str], int], keys: list[tuple[str, str]], sums: torch.Tensor) -> None:
+    numbers.update(zip(keys, sums.tolist()))
+
+
+def _checksums(vectors: Sequence[torch.Tensor]) -> torch.Tensor:
+    """The `checksum` of each short vector, with a few kernels for all. Their values have equally many bytes."""
+    size = vectors[0].element_size()
+    words = [(each.resolve_conj().clone() if each.is_complex() else each).view(INTEGERS[size]) for each in vectors]
+    joined = torch.cat([words[0].new_zeros(1), *words]).long()
+    places = torch.arange(len(joined), device=joined.device)
+    # the running sums of the values times their places, of the values, and the places
+    running = torch.stack([(joined * places).cumsum(0), joined.cumsum(0), places], dim=1)
+    ends = torch.stack([running[at] for at in accumulate(map(len, words), initial=0)])
+    sums = ends.diff(dim=0)
+    return sums[:, 0] - ends[:-1, 2] * sums[:, 1]
 
 
 def checksum(tensor: torch.Tensor, offset: int = 0) -> torch.Tensor:

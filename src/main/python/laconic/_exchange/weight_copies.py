@@ -70,9 +70,12 @@ class WeightCopies:
 
     def after_step(self, optimizer: Optimizer) -> None:
         known = self._keys.setdefault(optimizer, {})
-        states = [
-            (p, state) for p, state in optimizer.state.items() if id(p) in self._index and isinstance(state, dict)
-        ]
+        if known.keys() >= set().union(*[each for each in optimizer.state.values() if isinstance(each, dict)]):
+            states = []  # as after most steps
+        else:
+            states = [
+                (p, each) for p, each in optimizer.state.items() if id(p) in self._index and isinstance(each, dict)
+            ]
         first = not known
         for key in {key for _, state in states for key in state} - known.keys():
             pairs = [(p, state[key]) for p, state in states if _fits(state.get(key), p)]
@@ -190,10 +193,11 @@ def _are_copies(pairs: list[tuple[torch.Tensor, torch.Tensor]], before: Mapping[
     """pairs: each parameter and its entry. before: samples of the parameters before the optimizer's first step."""
 
     def joined(samples: Iterable[torch.Tensor]) -> torch.Tensor:
-        return torch.cat([_device.to_host(each) for each in samples])
+        return torch.cat([each.to(pairs[0][0].device) for each in samples])
 
     entries, now = joined(sample(entry) for _, entry in pairs), joined(sample(p) for p, _ in pairs)
     earlier = joined(before[id(p)] for p, _ in pairs) if before and all(id(p) in before for p, _ in pairs) else now
+    entries, now, earlier = _device.to_host(torch.stack([entries, now, earlier]))
     return bool(now.any()) and any((entries - weights).norm() <= CLOSE * weights.norm() for weights in (now, earlier))
 
 

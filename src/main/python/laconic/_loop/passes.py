@@ -117,7 +117,9 @@ class Passes:
                 generators.restore(rng_states)
             while True:
                 due = trains and loop.rounds.due
-                self._loop.recovery.snapshots.rng_states = generators.states() if due else None
+                # With the automatic settings most steps are due, and a restart repeats no random numbers anyway.
+                is_repeatable = due and loop.rounds.delay != AUTO
+                self._loop.recovery.snapshots.rng_states = generators.states() if is_repeatable else None
                 places.before_batch = places.states(sources if due else ())
                 batch = load()
                 if batch is END:
