@@ -15,6 +15,7 @@ import tempfile
 from textwrap import dedent
 
 import numpy as np
+import signs
 from dealer import Dealer
 from forks import TIMEOUT
 
@@ -130,8 +131,9 @@ class Worker:
             self.vector[:] = np.nan
         for start, stop, at in spans:
             self.vector[at : at + stop - start] = run.x[start:stop] - self.base[start:stop]
+        fields = self._sum_signs(spans) if merges and run.signs else {"changed": spans}
         self.base, self.round = run.x.copy() if run.merges else None, len(run.rounds)
-        fields = {"changed": spans, "report": [(*run.span(self.round), 0)], "fragments": run.fragments or 1}
+        fields.update(report=[(*run.span(self.round), 0)], fragments=run.fragments or 1)
         fields["count"] = run.local_steps * run.speeds[self.rank]
         return {
             "vector": self.vector.filename,
@@ -141,6 +143,18 @@ class Worker:
             **fields,
         }
 
+    def _sum_signs(self, spans):
+        """The merge as a sum of the counted uplink and the answers."""
+        run, terms = self.run, {span[:2]: [] for span in spans}
+        for round in range(self.round, len(run.rounds)):
+            own = [run.uplinks[self.rank, round]] if (self.rank, round) in run.uplinks else []
+            terms[run.span(round)] += [*own, -run.downlinks[round]]
+        for start, stop, at in spans:
+            self.vector[at : at + stop - start] = np.nan if run.signs == "bits" else sum(terms[start, stop])
+        if run.signs == "bits":
+            return {"changed": [], "bits": signs.write(f"{self.file}-bits", terms.items())}
+        return {"changed": spans}
+
     def displacement(self):
         """What counts of the loop's report."""
         if not self.run.merges:
@@ -148,6 +162,8 @@ class Worker:
         span, x = slice(*self.run.span(self.round)), self.run.x
         counted, reported = np.zeros_like(x), self.vector[: len(x[span])]
         counted[span] = (x[span] - reported) * (SENT if self.run.fragments else 1)
+        if self.run.signs:
+            counted[span] = self.run.uplinks[self.rank, self.round] = signs.compressed(x[span] - reported)
         self.base[span] = x[span] - counted[span] if self.run.fragments else reported
         return counted
 
@@ -186,10 +202,12 @@ class Run:
         delay=0,
         fragments=0,
         dealer=None,
+        signs=None,
         **begin,
     ):
         """forks_followers: whether a group's leader forks them, which saves their imports. fragments: 0 for none and no
-        residual."""
+        residual. signs: with fragments, "bits" or "floats" for messages of signs whose sum reaches a loop so."""
+        self.signs, self.uplinks, self.downlinks = signs, {}, {}
         self.processes, self.forks_followers, self.delay, self.fragments = processes, forks_followers, delay, fragments
         self.merges, self.range = bool(delay or fragments), RANGE
         self.forks, self.folder, self.count, self.local_steps = forks, folder, workers, local_steps
@@ -267,7 +285,11 @@ class Run:
             took = [worker for worker in pending if "left" not in answers[worker.rank]]
             if self.errors or not took:
                 break
-            self.x = self.x - np.mean([worker.displacement() for worker in took], axis=0)
+            step = np.mean([worker.displacement() for worker in took], axis=0)
+            if self.signs:
+                span = slice(*self.span(len(self.rounds)))
+                step[span] = self.downlinks[len(self.rounds)] = signs.compressed(step[span])
+            self.x = self.x - step
             self.rounds.append({worker.rank: self.new_records(worker.rank, len(self.rounds)) for worker in took})
             self.answers.append(answers)
         return self

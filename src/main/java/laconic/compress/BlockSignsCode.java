@@ -3,6 +3,7 @@ package laconic.compress;
 import static laconic.compress.BlockSigns.BLOCK;
 
 import java.util.Arrays;
+import java.util.List;
 import laconic.compress.coding.DecodeException;
 import laconic.compress.coding.Sink;
 import laconic.compress.coding.Source;
@@ -11,6 +12,7 @@ import laconic.math.FloatProductKernels;
 import laconic.math.FloatSignKernels;
 import laconic.math.ParallelPasses;
 import laconic.math.SignKernels;
+import laconic.math.Span;
 
 /**
  * The wire format of {@link BlockSigns}: the number of bits, and for each block that many planes. A plane is a bfloat16 scale and a mask of
@@ -143,6 +145,25 @@ final class BlockSignsCode implements Code {
 
     /** @param starts the first byte of each block, and the end of the last one */
     private record Planes(Source source, int[] starts, int m, int bits) implements Ranged {
+
+        @Override
+        public SignMessage asSigns() {
+            return new SignMessage(Span.all(m), bits, this::visit, List.of());
+        }
+
+        private void visit(SignMessage.Visitor visitor) {
+            int[] below = new int[WORDS];
+            int[] zero = new int[WORDS];
+            for (int b = 0; b < starts.length - 1; b++) {
+                int count = Math.min(BLOCK, m - b * BLOCK);
+                for (int at = starts[b], plane = 0; at < starts[b + 1] && head(source, at) != 0; plane++) {
+                    int head = head(source, at);
+                    at = source.mask(at + Short.BYTES, count, below);
+                    at = head >= HAS_ZEROS ? source.mask(at, count, zero) : at;
+                    visitor.plane(b, plane, (short) (head & ~HAS_ZEROS), below, head >= HAS_ZEROS ? zero : null);
+                }
+            }
+        }
 
         @Override
         public double squaredNorm(int from, int to, boolean countsZeros) {

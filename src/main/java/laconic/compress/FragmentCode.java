@@ -69,5 +69,11 @@ final class FragmentCode implements Code {
                     ? 0
                     : part.squaredNorm(both.from() - span.from(), both.to() - span.from(), countsZeros);
         }
+
+        @Override
+        public SignMessage asSigns() {
+            SignMessage message = part.asSigns();
+            return message == null ? null : message.shifted(span.from());
+        }
     }
 }

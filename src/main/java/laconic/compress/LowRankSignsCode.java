@@ -29,7 +29,7 @@ final class LowRankSignsCode implements Code {
     @Override
     public double read(Input in, int m, Draw draw, double[] v, int offset, double rate) throws DecodeException {
         int begin = in.source.position();
-        Ranged sum = new Sum(lowRank(in, m, v != null), signs(in, m));
+        Ranged sum = new Sum(m, lowRank(in, m, v != null), signs(in, m));
         if (v != null) {
             ParallelPasses.inBlocks(Span.all(m), (from, to) -> sum.addTo(v, offset + from, rate, from, to));
         }
@@ -38,7 +38,7 @@ final class LowRankSignsCode implements Code {
 
     @Override
     public Ranged ranged(Input in, int m) throws DecodeException {
-        return new Sum(lowRank(in, m, true), signs(in, m));
+        return new Sum(m, lowRank(in, m, true), signs(in, m));
     }
 
     /** Validates the tiles. The result has them only if {@code decodes} is set. */
@@ -74,7 +74,19 @@ final class LowRankSignsCode implements Code {
         return Kind.BLOCK_SIGNS.node().ranged(in, m);
     }
 
-    private record Sum(LowRankPart lowRank, Ranged signs) implements Ranged {
+    private record Sum(int m, LowRankPart lowRank, Ranged signs) implements Ranged {
+
+        @Override
+        public SignMessage asSigns() {
+            List<SignMessage.Product> products = lowRank.products().stream()
+                    .map(each -> new SignMessage.Product(
+                            each.tile().span(), each.tile().columns(), each.rank(), each.left(), each.right()))
+                    .toList();
+            SignMessage rest = signs.asSigns();
+            return rest == null
+                    ? new SignMessage(Span.all(m), 0, visitor -> {}, products)
+                    : new SignMessage(rest.span(), rest.planes(), rest.blocks(), products);
+        }
 
         @Override
         public void addTo(float[] v, int at, double rate, int from, int to) {

@@ -143,6 +143,11 @@ public final class Payload {
         ranged.addTo(v, at, rate, from, to);
     }
 
+    /** This vector's signs and scales; null if it has another format. */
+    public SignMessage asSigns() {
+        return hasParts() ? ranged.asSigns() : null;
+    }
+
     /** The sum of those coordinates' squares; NaN if only decoding them can tell. */
     public double squaredNorm(int from, int to) {
         return squaredNorm(from, to, false);

@@ -29,4 +29,9 @@ interface Ranged {
     default double squaredNorm(int from, int to, boolean countsZeros) {
         return Double.NaN;
     }
+
+    /** As {@link Payload#asSigns}. */
+    default SignMessage asSigns() {
+        return null;
+    }
 }

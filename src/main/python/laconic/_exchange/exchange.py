@@ -1,8 +1,8 @@
 """Reports a training loop's parameters to the JVM, and merges the server's answers into them.
 
 Both go through one vector in shared memory, the window, and neither waits for the JVM. Each request for steps names the
-spans to merge and the spans to report, so a round with a fragment touches no other coordinate. `LoopVector` in the Java
-sources is the other end.
+spans to merge and the spans to report, so a round with a fragment touches no other coordinate. A GPU gets signs as
+`Bits` instead. `LoopVector` in the Java sources is the other end.
 """
 
 from __future__ import annotations
@@ -21,7 +21,8 @@ import torch
 
 from laconic import _device
 from laconic._channel import group
-from laconic._exchange import host_pass, sharded
+from laconic._exchange import additions, host_pass, sharded
+from laconic._exchange.bits import NO_BITS, Bits, Tables
 from laconic._exchange.gradients import Gradients
 from laconic._exchange.motion import Motion
 from laconic._exchange.trained_parameters import Piece, Spans, TrainedParameters, as_real
@@ -61,6 +62,7 @@ class Exchange:
 
         Without them, rounding would count as this worker's progress.
         """
+        self._tables = Tables()
         self._residual: torch.Tensor | None = None  # in a file, while the script has the common model
         self._is_reported = False  # whether the last merge has written the next report
 
@@ -78,10 +80,8 @@ class Exchange:
             exact = _device.upload(exact, values.device)
             values.copy_(exact)
         if values.element_size() < exact.element_size():
-            if piece.parameter not in self._rounding_errors:
-                count = self.trained.tensor(piece.parameter).numel()
-                self._rounding_errors[piece.parameter] = values.new_zeros(count, dtype=torch.bfloat16)
-            self._rounding_errors[piece.parameter][piece.inside] = exact - values
+            errors = additions.errors_of(self._rounding_errors, piece.parameter, self.trained.tensor(piece.parameter))
+            errors[piece.inside] = exact - values
 
     def _share(self, spans: Spans) -> None:
         if not self.trained.is_sharded:
@@ -125,12 +125,13 @@ class Exchange:
             written = block.copy_(own) if self.merges else block.sub_(own.to(block.dtype))
             self.is_finite &= math.isfinite(written.sum())
 
-    def merge(self, spans: Spans, reported: Spans = ()) -> None:
-        """Adds these spans of the vector to the model, without waiting for a GPU. reported: the spans of a report that
-        follows at once."""
+    def merge(self, spans: Spans, reported: Spans = (), bits: Bits = NO_BITS) -> None:
+        """Adds these spans of the vector to the model, and the bits, without waiting for a GPU. reported: the spans of
+        a report that follows at once."""
         is_alone = group.current.size == 1 and not (self.trained.is_sharded or self.copies) and self._residual is None
         if (
             is_alone
+            and not bits
             and (read := self._on_host(self.trained.pieces(reported)))
             and (changed := self._on_host(self.trained.pieces(spans)))
             and host_pass.are_apart(changed + read)
@@ -138,7 +139,7 @@ class Exchange:
             with self.motion.paused():
                 self.is_finite, self._is_reported = host_pass.merge_and_report(self.vector, changed, read), True
         else:
-            self._merge(spans, self.vector)
+            self._merge(spans, self.vector, bits)
 
     def _on_host(self, pieces: Iterable[Piece]) -> list[host_pass.Part]:
         """Empty unless all of these pieces suit the pass on the host."""
@@ -158,11 +159,17 @@ class Exchange:
             and tensor.dtype == self.vector.dtype
         )
 
-    def _merge(self, spans: Spans, vector: torch.Tensor) -> None:
+    def _merge(self, spans: Spans, vector: torch.Tensor, bits: Bits = NO_BITS) -> None:
+        def add() -> None:
+            self._add(spans, vector)
+            for batch in bits:
+                additions.add(self.trained, self._rounding_errors, batch.changes(self.trained, self._tables))
+
+        changed = [*spans, *bits.spans()]
         self.trained.reshard()
-        with self.motion.paused(), self.copies.following(spans):
-            self.trained.on_holders(lambda: self._add(spans, vector))
-            self._share(spans)
+        with self.motion.paused(), self.copies.following(changed):
+            self.trained.on_holders(add)
+            self._share(changed)
 
     def _add(self, spans: Spans, vector: torch.Tensor) -> None:
         if (changed := self._on_host(self.trained.pieces(spans))) and host_pass.are_apart(changed):
@@ -170,14 +177,11 @@ class Exchange:
             return
         size = sum(span[1] - span[0] for span in spans) * vector.element_size()
         pin = spans is not self.trained.whole and size <= _device.PINNED_BYTES
-        for piece in self.trained.pieces(spans):
-            tensor = self.trained.tensor(piece.parameter)
-            change = _device.upload(vector[piece.window], tensor.device, pin)
-            if tensor.element_size() < change.element_size():
-                self._set(piece, self._exact(piece) + change)
-            else:
-                with self.trained.writing(piece) as values:
-                    values.add_(change)
+        changes = (
+            (piece, _device.upload(vector[piece.window], self.trained.tensor(piece.parameter).device, pin))
+            for piece in self.trained.pieces(spans)
+        )
+        additions.add(self.trained, self._rounding_errors, changes)
 
     def load(self, observer: OnPiece | None = None) -> None:
         """Puts the common model into the parameters, as for an evaluation. Training cannot go on from there."""

@@ -6,6 +6,7 @@ from __future__ import annotations
 import numpy as np
 import torch
 
+from laconic._exchange.bits import Bits
 from laconic._exchange.trained_parameters import Piece, Spans, in_window
 
 SAMPLE = 4096
@@ -37,7 +38,10 @@ class ResidualCheck:
         for span in spans:
             self._own[self._sampled(*span[:2])] = self._sample(span[0], vector.numpy()[in_window(span)])
 
-    def merged(self, vector: torch.Tensor, spans: Spans) -> None:
+    def merged(self, vector: torch.Tensor, spans: Spans, bits: Bits) -> None:
+        for batch in bits:
+            for coordinates, terms in batch.sample(self._stride):
+                self._own[coordinates // self._stride] += terms
         for span in spans:
             self._own[self._sampled(*span[:2])] += self._sample(span[0], vector.numpy()[in_window(span)])
 

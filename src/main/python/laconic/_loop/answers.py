@@ -38,7 +38,7 @@ class Answers:
             "own_data": script.sites is not None,
             "batches": script.interface == "laconic.steps",
             "range": self._tensors.ranges.length,
-            "loop_protocol": 4,
+            "loop_protocol": 5,
             "float64": trained.has_float64,
             **_device.describe([*trained.devices(), torch.device("cpu")][0]),
             "ends": ends,

@@ -13,6 +13,7 @@ from typing import Any, NamedTuple
 
 from laconic import _device
 from laconic._channel import group
+from laconic._exchange.bits import Bits
 from laconic._exchange.exchange import Exchange, OnPiece
 from laconic._exchange.residual_check import ResidualCheck
 from laconic._rounds.connection import LEFT, Connection, Request
@@ -307,10 +308,11 @@ class Rounds:
             self.fragments, self.unsent = request["fragments"], self.unsent and request["fragments"]
         with self._timer.counting("copied"):
             if merges:
+                changed, bits = request["changed"], Bits(request.get("bits"))
                 if self.residual_check:
-                    self.residual_check.merged(self._exchange.vector, request["changed"])
+                    self.residual_check.merged(self._exchange.vector, changed, bits)
                 self._exchange.merge(
-                    request["changed"], request["report"] if may_report and self.taken >= self.steps else ()
+                    changed, request["report"] if may_report and self.taken >= self.steps else (), bits
                 )
             else:
                 self._exchange.restart(observer=observer)

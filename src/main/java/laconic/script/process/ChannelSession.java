@@ -26,7 +26,7 @@ final class ChannelSession {
     static final String LEFT = "(left)";
 
     private static final int PROTOCOL = 1;
-    private static final int LOOP_PROTOCOL = 4;
+    private static final int LOOP_PROTOCOL = 5;
     private static final String SIDE = "side";
     private static final String DEALS = "deals";
     private static final float[] NONE = {};

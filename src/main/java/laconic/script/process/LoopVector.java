@@ -22,6 +22,7 @@ import laconic.math.Span;
 import laconic.math.StateVector;
 import laconic.node.DeclinedException;
 import laconic.script.choice.LocalStepPlan;
+import laconic.script.vector.BitsFile;
 import laconic.script.vector.Numbers;
 import laconic.script.vector.Parameters;
 import laconic.script.vector.PayloadSum;
@@ -32,7 +33,7 @@ import laconic.script.vector.Window;
 /**
  * The vector through which a training loop reports to its worker, and gets the server's answer. {@code exchange.py} is the
  * other end. Each request for steps names the spans that the loop adds to its model, and the spans that it reports after the steps.
- * Only these spans are in shared memory, in a {@link Window}.
+ * Only these spans are in shared memory, in a {@link Window}. A GPU gets signs through a {@link BitsFile} instead.
  *
  * <table>
  * <caption>x is the common model and x′ the next one, y the loop's model, and c the counted uplink</caption>
@@ -71,6 +72,8 @@ public final class LoopVector {
 
     private List<Span> reported = List.of();
     private Window window;
+    private BitsFile bits;
+    private boolean sendsBits;
 
     /** Whether the loop's model continues from the worker's last step. If not, the loop loads the whole model. */
     private boolean valid;
@@ -85,6 +88,12 @@ public final class LoopVector {
         this.fragments = fragments;
         this.besideProcess = besideProcess;
         kernels = Kernels.of(dimension);
+    }
+
+    /** Whether the loop gets sums of signs through a {@link BitsFile}, and expands them itself. That pays on a GPU. */
+    LoopVector sendingBits(boolean whether) {
+        sendsBits = whether;
+        return this;
     }
 
     /** The first call creates the window's file. */
@@ -152,8 +161,10 @@ public final class LoopVector {
         List<Span> changed = new ArrayList<>();
         if (merges && plan.residualInModel()) {
             for (PayloadSum sum : sums.values()) {
-                inWindow(sum.span(), writing(sum.values()));
-                changed.add(sum.span());
+                if (!sendsBits || !bits().offer(sum)) {
+                    inWindow(sum.span(), writing(sum.values()));
+                    changed.add(sum.span());
+                }
             }
             held.values().forEach(each -> changed.add(writeChange(each, Parameters.of(z))));
         } else if (merges) {
@@ -168,8 +179,27 @@ public final class LoopVector {
                 Map.entry("merge", merges),
                 Map.entry("residual", plan.residualInModel()),
                 Map.entry("changed", toMerge),
+                Map.entry("bits", writeBits()),
                 Map.entry("report", described(reported)),
                 Map.entry("fragments", plan.residualInModel() ? fragments.period(round) : 1));
+    }
+
+    /** The first call creates the file, beside the window. */
+    private synchronized BitsFile bits() {
+        try {
+            bits = bits == null ? new BitsFile(window().path().getParent()) : bits;
+            return bits;
+        } catch (IOException e) {
+            throw noRoom(e);
+        }
+    }
+
+    private Map<String, Object> writeBits() {
+        try {
+            return bits == null ? Map.of() : bits.write();
+        } catch (IOException e) {
+            throw noRoom(e);
+        }
     }
 
     private Pass writing(Parameters values) {
@@ -423,6 +453,9 @@ public final class LoopVector {
         if (window != null) {
             try {
                 window.discard();
+                if (bits != null) {
+                    bits.discard();
+                }
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }

@@ -72,6 +72,11 @@ public record ModelDescription(
                 && precision == other.precision;
     }
 
+    /** ROCm's devices have that name, too. Apple's GPUs share the host's memory, and lack float64. */
+    boolean isOnCuda() {
+        return device.name().startsWith("cuda");
+    }
+
     /** The number of coordinates d of x. */
     public int dimension() {
         Layer last = layers.getLast();

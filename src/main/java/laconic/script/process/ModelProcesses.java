@@ -172,7 +172,8 @@ public final class ModelProcesses implements AutoCloseable {
         return vectors.computeIfAbsent(
                 worker,
                 absent -> new LoopVector(
-                        dimension, model.precision(), plan, plan.fragments(dimension, automatic), folder));
+                                dimension, model.precision(), plan, plan.fragments(dimension, automatic), folder)
+                        .sendingBits(model.isOnCuda()));
     }
 
     /** As {@link ModelProcess#ask}, on the worker's process. */

@@ -79,6 +79,10 @@
  * workers, and whether the {@code residual} stays in the model. On a cluster {@code steps} names the {@code folder} for the loop's
  * states, and sets {@code keep} if the worker has written a checkpoint of this round.
  *
+ * <p>A loop whose {@code device} is a CUDA device gets a merge's signs as {@code bits: {path, batches}}, and {@code changed} has only the
+ * other spans. A batch is {@code {at, rows, layers: [[rate, planes]], masks, spans, products: [[from, to, index, columns, rank]]}}; see
+ * {@link laconic.script.vector.BitsFile}.
+ *
  * <p>A loop that calls {@code optimizer.step(closure)} has {@code closure_rate} in its reply to {@code begin}: its learning rate. In a run
  * without local steps, {@code steps} sets {@code gradients}, and the loop reports one step's gradient at x. With {@code rate} it multiplies
  * that gradient by its present learning rate, divided by that number. With {@code again} the loop takes no step, and reports the gradient

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import laconic.compress.Payload;
+import laconic.compress.SignMessage;
 import laconic.math.Span;
 import laconic.math.StateVector;
 
@@ -39,6 +40,20 @@ public final class PayloadSum {
     /** A view of the sum, by the coordinates of the whole model. */
     public Parameters values() {
         return addedTo((from, count, into, at) -> Arrays.fill(into, at, at + count, 0), 1);
+    }
+
+    /** The messages, by the coordinates of the whole model; null unless all of them have signs. */
+    List<SignStack> stacks() {
+        List<SignStack.Term> signs = new ArrayList<>();
+        for (Term each : terms) {
+            SignMessage message = each.payload.asSigns();
+            if (message != null) {
+                signs.add(new SignStack.Term(message.shifted(offset), each.rate));
+            } else if (!each.payload.span().isEmpty()) {
+                return null;
+            }
+        }
+        return SignStack.of(signs);
     }
 
     /** A view of the present model minus the sum. */

@@ -1,0 +1,76 @@
+"""Adds changes to many pieces of the parameters with a few kernels."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+
+import torch
+
+from laconic._exchange import host_pass
+from laconic._exchange.trained_parameters import Piece, TrainedParameters
+
+ENTRIES_MAX = 1 << 24
+"""The changes are added once they have so many entries. That bounds the memory on a GPU."""
+
+Change = tuple[Piece, torch.Tensor]
+"""The values are on the piece's device."""
+
+RoundingErrors = dict[int, torch.Tensor]
+"""By parameter, what a type that is narrower than the changes has lost."""
+
+
+def add(trained: TrainedParameters, errors: RoundingErrors, changes: Iterable[Change]) -> None:
+    """The pieces must not overlap."""
+    waiting: dict[tuple[torch.device, torch.dtype], list[Change]] = {}
+
+    def add_waiting() -> None:
+        while waiting:
+            _add_alike(trained, errors, waiting.popitem()[1])
+
+    entries = 0
+    for piece, change in changes:
+        waiting.setdefault((change.device, trained.parameters[piece.parameter].dtype), []).append((piece, change))
+        entries += len(change)
+        if entries >= ENTRIES_MAX:
+            add_waiting()
+            entries = 0
+    add_waiting()
+
+
+def errors_of(errors: RoundingErrors, parameter: int, tensor: torch.Tensor) -> torch.Tensor:
+    """The first call for a parameter makes them."""
+    if parameter not in errors:
+        errors[parameter] = tensor.new_zeros(tensor.numel(), dtype=torch.bfloat16)
+    return errors[parameter]
+
+
+def _add_alike(trained: TrainedParameters, errors: RoundingErrors, changes: list[Change]) -> None:
+    """For parameters of one device and type."""
+    tensors = {piece.parameter: trained.tensor(piece.parameter) for piece, _ in changes}
+    if not host_pass.are_apart([host_pass.Part(each, slice(0, each.numel()), 0) for each in tensors.values()]):
+        for change in changes:  # One kernel would lose one of two writes to the same memory.
+            _add_alike(trained, errors, [change])
+        return
+    flat = {parameter: tensor.reshape(-1) for parameter, tensor in tensors.items()}
+    values, terms = [flat[piece.parameter][piece.inside] for piece, _ in changes], [each for _, each in changes]
+    if values[0].element_size() < terms[0].element_size():
+        lost = [errors_of(errors, piece.parameter, tensors[piece.parameter])[piece.inside] for piece, _ in changes]
+        _add_to_narrow(values, lost, terms)
+    else:
+        torch._foreach_add_(values, terms)
+    for parameter, tensor in tensors.items():
+        if not tensor.is_contiguous():
+            tensor.copy_(flat[parameter].view(tensor.shape))
+
+
+def _add_to_narrow(values: list[torch.Tensor], lost: list[torch.Tensor], terms: list[torch.Tensor]) -> None:
+    """Foreach arithmetic takes a kernel for each tensor if the types differ. Its copies do not."""
+    lengths = [len(each) for each in values]
+    exact = terms[0].new_empty(sum(lengths))
+    parts = list(torch.split(exact, lengths))
+    torch._foreach_copy_(parts, values)
+    exact += torch.cat(lost)
+    torch._foreach_add_(parts, terms)
+    torch._foreach_copy_(values, parts)
+    exact -= torch.cat(values)
+    torch._foreach_copy_(lost, parts)
