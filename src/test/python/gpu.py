@@ -11,6 +11,7 @@ import inspect
 import os
 import threading
 import traceback
+import warnings
 from contextlib import contextmanager
 from types import SimpleNamespace
 from unittest import mock
@@ -346,6 +347,40 @@ def installed(current=0):
             yield gpus
         finally:
             del registry[0]
+
+
+class RealCounts:
+    """As `Gpus.take_counts`, with only `waits`, `stacks` and `uploaded`. PyTorch itself names most of the waits."""
+
+    def __init__(self):
+        self._counts = {}
+        self.take_counts()
+        show, synchronize, upload = warnings.showwarning, torch.cuda.Event.synchronize, _device.upload
+
+        def on_warning(message, *more):
+            return self._note_wait() if "synchronizing CUDA operation" in str(message) else show(message, *more)
+
+        def on_synchronize(event):
+            if threading.current_thread() is threading.main_thread() and not event.query():
+                self._note_wait()
+            synchronize(event)
+
+        def on_upload(values, *more, **named):
+            self._counts["uploaded"] += values.nbytes * values.is_cpu
+            return upload(values, *more, **named)
+
+        warnings.filterwarnings("always", ".*synchronizing CUDA operation")
+        warnings.showwarning, torch.cuda.Event.synchronize, _device.upload = on_warning, on_synchronize, on_upload
+        torch.cuda.set_sync_debug_mode("warn")
+
+    def _note_wait(self):
+        if threading.current_thread() is threading.main_thread():
+            self._counts["waits"].append("a wait")
+            self._counts["stacks"].append("".join(traceback.format_stack(limit=10)))
+
+    def take_counts(self):
+        counts, self._counts = self._counts, {"waits": [], "stacks": [], "uploaded": 0}
+        return counts
 
 
 WARM_UP_STEPS = 3

@@ -8,6 +8,7 @@ from nets import torch
 
 # isort: split
 import gpu
+from dealer import ListDealer
 from plain import assert_close, replayed
 from scripts import script
 
@@ -44,6 +45,76 @@ def test_a_run_has_the_model_of_plain_pytorch(finished, delay, fragments):
     assert all(each["device"].startswith("cuda") for each in run.description.values())
     assert_close(run.model, replayed(run, 0.9))
     assert all(0 < reading["usedBytes"] < reading["totalBytes"] for rank in (0, 1) for (reading,) in run.gpus[rank])
+
+
+BUSY = """
+    import itertools
+    from laconic._channel.channel import Channel
+    from laconic._loop import loop
+
+    def has_line(*_):  # Each answer is there in time.
+        return True
+
+    def watch(taken):
+        loop.current.recovery.saves.is_hurried |= taken % 50 == 0
+        if taken in ({first}, {first} + {steps}):
+            counts = gpus.take_counts()
+            toy.record(stacks=counts["stacks"], uploaded=counts["uploaded"], reports=loop.current.connection.round)
+            toy.record(saved=loop.current.recovery.snapshots.saved_step)
+        if taken == 15:
+            {planted}
+
+    Channel.has_line, counter = has_line, itertools.count()
+    gpus = gpu.install(toy.rank()) or gpu.RealCounts()
+    torch.manual_seed(1)
+    model = nn.Sequential(nn.Linear(4, 1024), nn.BatchNorm1d(1024), nn.Linear(1024, 3)).to("cuda", torch.{dtype})
+    optimizer = torch.optim.AdamW(model.parameters(), foreach=True)
+    inputs = toy.INPUTS[toy.rank() :].to("cuda", torch.{dtype})
+    with laconic.sync(model, optimizer, pace={pace!r}) as run:
+        for step in run.steps({total}):
+            watch(next(counter))
+            loss = (model(inputs[step % 50 : step % 50 + 8]) - 1).square().mean()
+            loss.backward()
+            toy.step(optimizer)
+            laconic.log(loss=loss, tokens=8)
+"""
+
+ROUND_STEPS, FRAGMENTS = 4, 2
+
+
+def busy(new_run, steps, dtype="float32", pace="own", planted="pass"):
+    """A run with the automatic settings, the screen, logged numbers and periodic saves.
+
+    Each worker counts during so many steps. They follow the first report, which waits.
+    """
+    total = (ROUND_STEPS + steps + 1) * (2 if pace == "own" else 1)
+    text = BUSY.format(first=ROUND_STEPS, steps=steps, total=total, dtype=dtype, pace=pace, planted=planted)
+    dealer = ListDealer(range(0, total, 2), range(1, total, 2))
+    run = new_run(text, delay=-1, fragments=FRAGMENTS, local_steps=ROUND_STEPS, signs="bits", dealer=dealer)
+    run.range = 1 << 14
+    run.start().train(1000, screen=True).finish()
+    assert run.codes == {0: 0, 1: 0} and not run.errors and not run.warnings and np.isfinite(run.x).all()
+    return run
+
+
+def waits(run):
+    """With their callers. On the stand-in they include each transfer on the compute stream."""
+    return {stack for _, stacks in run.values("stacks") for stack in stacks}
+
+
+@pytest.mark.parametrize(("steps", "dtype", "pace"), [(1000, "float32", "own"), (100, "bfloat16", "common")])
+def test_steps_and_their_rounds_make_no_wait_for_the_gpu(new_run, steps, dtype, pace):
+    run = busy(new_run, steps, dtype, pace)
+    assert not waits(run)
+    for (first, last), (_, uploaded), saved in zip(*map(run.values, ["reports", "uploaded", "saved"])):
+        assert last - first >= steps / (2 * ROUND_STEPS) and saved[1] > saved[0]
+        assert 0 < uploaded <= (last - first) * len(run.x) / FRAGMENTS
+    assert run.dealer.sizes.keys() == {0, 1} and all("loss" in run.logged[rank] for rank in (0, 1))
+
+
+@pytest.mark.parametrize("planted", ["loss.item()", "laconic._rounds.rounds.Rounds._may_stage = lambda _: False"])
+def test_a_planted_wait_is_found(new_run, planted):
+    assert waits(busy(new_run, 20, planted=planted))
 
 
 def test_a_reading_has_the_gpus_name_and_memory(last):

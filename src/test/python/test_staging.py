@@ -209,3 +209,24 @@ def test_the_end_sends_a_report_that_has_not_landed(new_run):
     run = marking(new_run, before="gpus.lag = 1000")
     train_checking_the_dealer(run)
     assert all(taken[-1][1] for taken in run.values("taken"))
+
+
+def test_a_periodic_save_has_the_state_of_a_healthy_reports_copy(new_run):
+    saving = """
+    from laconic._recovery.saves import Saves
+
+    def stage(self, stage=Saves.stage):
+        self.is_hurried = True
+        confirm = stage(self)
+        if saved := self.last_saved():
+            toy.record(saved=[loop.current.connection.round, saved["round"], saved["position"]["step"], saved["taken"]])
+        return confirm
+
+    Saves.stage = stage
+    """
+    run = marking(new_run, saving.strip(), error="torch.nan if own == 20 and toy.rank() else 0")
+    train_checking_the_dealer(run)
+    for rank, saves in enumerate(run.values("saved")):
+        assert len({round for _, round, *_ in saves}) > 10
+        for open_round, round, step, taken in saves:
+            assert round <= open_round and [step, taken] == [run.statuses[rank][round - 1]["step"], 0]

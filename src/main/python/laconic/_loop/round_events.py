@@ -105,7 +105,7 @@ class RoundEvents:
             self._parts.pace.lanes.on_report()
         self._parts.recovery.saves.save_periodically()
 
-    def _staged(self) -> Callable[[], None] | None:
+    def _staged(self) -> Callable[[], None]:
         if self._parts.pace:
             self._parts.pace.lanes.on_report()
         return self._parts.recovery.saves.stage()

@@ -86,6 +86,7 @@ class StateFiles:
         self._is_failing = False
         self._error = ""  # of the last save that has failed
         self._seconds = 0.0  # the duration of the last periodic save
+        self._is_unconfirmed = False  # whether the last save lacks its name
         self._completing: threading.Thread | None = None
         self.may_overlap = False  # whether the optimizers' moments may be of several steps
         self.devices: Sequence[torch.device] = ()  # the model's accelerators
@@ -154,9 +155,24 @@ class StateFiles:
         self.wait()
         return self._seconds <= QUICK_SECONDS
 
-    def save_periodically(self, saved: Callable[[], SavedState]) -> None:
+    def save_periodically(self, saved: Callable[[], SavedState], counts: bool = True) -> None:
+        """counts: with False, the file gets its name only in `confirm`."""
         began = time.monotonic()
-        self._write(saved(), str(self._path), lambda _: self.pause_after(time.monotonic() - began))
+        self._write(saved(), str(self._path), lambda _: self.pause_after(time.monotonic() - began), counts)
+
+    def confirm(self) -> None:
+        """Lets the last save count, if it does not yet. It waits for no disk."""
+
+        def name() -> None:
+            try:
+                if not self._is_failing:
+                    os.replace(f"{self._path}.new", str(self._path))
+            except OSError as error:
+                self._fail(str(self._path), error)
+
+        if self._is_unconfirmed and not group.current.process:
+            self._is_unconfirmed = False
+            self._queue(name)
 
     def pause_after(self, seconds: float) -> None:
         """Schedules the next periodic save as if the last one had taken this many seconds."""
@@ -217,11 +233,12 @@ class StateFiles:
         if self._completing:
             self._completing.join()
 
-    def _write(self, saved: SavedState, path: str, then: Callable[[bool], None]) -> None:
+    def _write(self, saved: SavedState, path: str, then: Callable[[bool], None], counts: bool = True) -> None:
         """Writes atomically. then: learns whether that has worked.
 
         After a failure the training continues, and the next save tries again.
         """
+        self._is_unconfirmed = not counts
         try:
             unwritten = live_state.detached(saved, self.devices, self.may_overlap, self._is_sharded)
             if not unwritten:
@@ -236,13 +253,23 @@ class StateFiles:
             self._fail(path, error)
             then(False)
         else:
-            complete = partial(self._complete, self._completing, unwritten, path, then)
-            try:
-                thread = threading.Thread(target=complete)
-                thread.start()
-                self._completing = thread
-            except RuntimeError:  # Python starts no thread in `atexit`, where an attached script leaves the run.
-                complete()
+            self._queue(partial(self._complete, unwritten, path, then, counts))
+
+    def _queue(self, work: Callable[[], None]) -> None:
+        """Has a thread do the work, after the earlier work."""
+        earlier = self._completing
+
+        def in_turn() -> None:
+            if earlier:
+                earlier.join()
+            work()
+
+        try:
+            thread = threading.Thread(target=in_turn)
+            thread.start()
+            self._completing = thread
+        except RuntimeError:  # Python starts no thread in `atexit`, where an attached script leaves the run.
+            in_turn()
 
     def _write_aside(self, saved: SavedState) -> None:
         os.makedirs(os.path.dirname(str(self._path)), 0o700, exist_ok=True)
@@ -250,21 +277,16 @@ class StateFiles:
             torch.save(saved, file)
 
     def _complete(
-        self,
-        earlier: threading.Thread | None,
-        unwritten: live_state.Detached | None,
-        path: str,
-        then: Callable[[bool], None],
+        self, unwritten: live_state.Detached | None, path: str, then: Callable[[bool], None], counts: bool
     ) -> None:
-        if earlier:
-            earlier.join()
         try:
             if unwritten:
                 unwritten.write(self._write_aside)
             _checksums.add(f"{self._path}.new")
             with open(f"{self._path}.new", "r+b") as file:
                 os.fsync(file.fileno())
-            os.replace(file.name, path)
+            if counts:
+                os.replace(file.name, path)
             self._is_failing = False
         except (OSError, RuntimeError, EOFError) as error:
             self._fail(path, error)

@@ -61,9 +61,25 @@ class Saves:
             self.is_hurried = False
             self.save()
 
-    def stage(self) -> Callable[[], None] | None:
-        """Call it when a report is staged. None if a save is due."""
-        return None if group.current.from_leader(self._is_due) else lambda: None
+    def stage(self) -> Callable[[], None]:
+        """As `save_periodically`, for a report that is staged. The state is that of the report's copy.
+
+        The save counts only after a call of the result, because the report may turn out bad.
+        """
+        if not self._is_due():
+            return lambda: None
+        step, has_state = self._position.step, self.consolidate()
+        if has_state:
+            reported: SavedState = {"round": self._connection.round + 1, "taken": 0, "unsent": self._rounds.owed - 1}
+            self.files.save_periodically(lambda: {**self._snapshots.saved(), **reported}, counts=False)
+
+        def confirm() -> None:
+            self.is_hurried = False
+            if has_state:
+                self._snapshots.saved_step = step
+                self.files.confirm()
+
+        return confirm
 
     def _is_due(self) -> bool:
         due = (

@@ -63,8 +63,8 @@ class Events(NamedTuple):
     heals: Callable[[], bool]
     """Follows a report that is not healthy. Returns whether the worker has a healthy state again."""
     reported: Callable[[], None]
-    staged: Callable[[], Callable[[], None] | None]
-    """Returns what takes the place of `reported` for a healthy report. None if the loop must wait for the report."""
+    staged: Callable[[], Callable[[], None]]
+    """Follows the copy of a staged report. The returned function takes the place of `reported` if that is healthy."""
     unanswered: Callable[[bool], None]
     """The loop has steps, and looks for the last report's answer. Gets whether the loop will wait for that answer."""
     merging: Callable[[], AbstractContextManager[None]]
@@ -343,11 +343,8 @@ class Rounds:
         with self._copying():
             collected = self._events.collect(downloads)
             self._exchange.stage(self._request["report"], downloads)
-        times, reported = self._timer.take(), self._events.staged()
-        self._staged = _Staged(downloads, collected, reported or self._events.reported, self.taken, times)
-        self._reported_at = time.monotonic()
-        if not reported:
-            self.finish_report()
+        times, self._reported_at = self._timer.take(), time.monotonic()
+        self._staged = _Staged(downloads, collected, self._events.staged(), self.taken, times)
 
     def poll(self, waits: bool = False) -> None:
         """Sends a staged report if it has landed, and is healthy. The script may be in the middle of a step.
