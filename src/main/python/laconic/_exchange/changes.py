@@ -106,6 +106,8 @@ def _version(tensor: torch.Tensor) -> _Version:
 
 
 def _sample(tensor: torch.Tensor) -> torch.Tensor:
+    if tensor.dim() == 1 and len(tensor) < 2 * SAMPLE:  # as most buffers
+        return tensor.detach()
     return tensor.detach().reshape(-1)[:: tensor.numel() // SAMPLE | 1]  # odd, so that the sample is not one column
 
 

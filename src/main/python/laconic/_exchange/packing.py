@@ -43,11 +43,11 @@ class Entry(NamedTuple):
 
 def mean(name: str, values: torch.Tensor) -> bytes:
     """An entry to average. Empty if a value is not finite, so that it cannot spoil the other workers' values."""
-    if not values.isfinite().all():
+    is_wide = values.dtype == torch.float64
+    numbers = values.detach().to(torch.float64 if is_wide else torch.float32, copy=True).numpy()
+    if not np.isfinite(numbers).all():  # NumPy's calls are several times cheaper, and a model may have hundreds.
         return b""
-    if values.dtype == torch.float64:
-        return _pieces(WIDE + name, _bytes(values))
-    return _entry(name, values.to(torch.float32, copy=True).numpy())
+    return _pieces(WIDE + name, numbers.tobytes()) if is_wide else _entry(name, numbers)
 
 
 def pooled(name: str, values: torch.Tensor, weight: float) -> bytes:

@@ -79,6 +79,9 @@ class ModelLayout:
         self._parts = self.parts()
         self._settings = {path: _settings(part.module) for path, part in self._parts.items()}
         self._start = self._slots()[0]
+        self._modules: list[Module] = []  # as of the last search for changes. They keep the outline's ids in use
+        self._outline: list[object] | None = None
+        self._changes: tuple[Slots, list[torch.Tensor]] = {}, []
 
     def parts(self) -> dict[str, Part]:
         return dict(_parts(self._model, ""))
@@ -100,9 +103,15 @@ class ModelLayout:
 
     def changes(self) -> tuple[Slots, list[torch.Tensor]]:
         """What differs from the start, and the late parameters in the order of their places."""
-        now, late = self._slots()
-        changed = [name for name in {**self._start, **now} if not _is_same(self._start.get(name), now.get(name))]
-        return {name: now.get(name) for name in changed}, late
+        if _outline(self._modules) != self._outline:
+            now, late = self._slots()
+            changed = [name for name in {**self._start, **now} if not _is_same(self._start.get(name), now.get(name))]
+            self._modules, self._changes = (
+                list(self._model.modules()),
+                ({name: now.get(name) for name in changed}, late),
+            )
+            self._outline = _outline(self._modules)
+        return self._changes
 
     def names_at_start(self) -> dict[int, str]:
         return {slot["place"]: name for name, slot in self._start.items()}
@@ -223,6 +232,13 @@ def _parts(outer: Module, path: str) -> Iterator[tuple[str, Part]]:
     for key, each in module._modules.items():
         if each is not None:
             yield from _parts(each, _joined(path, key))
+
+
+def _outline(modules: list[Module]) -> list[object]:
+    """It stays equal while the slots do, and is several times quicker to make. Each round makes it."""
+    parts: list[Mapping[str, object]] = [one for each in modules for one in (each._modules, each._parameters)]
+    shapes = [_shape(p) for each in modules for p in each._parameters.values() if p is not None]
+    return [list(map(len, parts)), [(key, id(value)) for each in parts for key, value in each.items()], shapes]
 
 
 def _joined(path: str, key: str) -> str:
