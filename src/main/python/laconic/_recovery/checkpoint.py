@@ -158,6 +158,22 @@ class StateFiles:
         began = time.monotonic()
         self._write(saved(), str(self._path), lambda _: self.pause_after(time.monotonic() - began))
 
+    def stage(self, saved: Callable[[], SavedState]) -> Callable[[], None] | None:
+        """Copies the state for a periodic save. Returns the function that has it written, which the caller may drop.
+
+        None if the training must stand still for that save.
+        """
+        began = time.monotonic()
+        if not (unwritten := self._detach(saved())):
+            return None
+        copying = time.monotonic() - began
+
+        def write() -> None:
+            began = time.monotonic() - copying
+            self._write_detached(unwritten, str(self._path), lambda _: self.pause_after(time.monotonic() - began))
+
+        return write
+
     def pause_after(self, seconds: float) -> None:
         """Schedules the next periodic save as if the last one had taken this many seconds."""
         self._seconds, self._next = seconds, time.monotonic() + max(EVERY_SECONDS, COST * seconds)
@@ -222,27 +238,39 @@ class StateFiles:
 
         After a failure the training continues, and the next save tries again.
         """
+        if unwritten := self._detach(saved):
+            self._write_detached(unwritten, path, then)
+            return
+        self.wait()
         try:
-            unwritten = live_state.detached(saved, self.devices, self.may_overlap, self._is_sharded)
-            if not unwritten:
-                self.wait()
-                saved = sharded.gathered(saved) if self._is_sharded else saved
+            saved = sharded.gathered(saved) if self._is_sharded else saved
             if group.current.process:
                 return
-            if not unwritten:
-                self._write_aside(saved)
+            self._write_aside(saved)
         except Exception as error:  # noqa: BLE001 (a full disk, or any error of an object that cannot be pickled)
-            self.wait()
             self._fail(path, error)
             then(False)
         else:
-            complete = partial(self._complete, self._completing, unwritten, path, then)
-            try:
-                thread = threading.Thread(target=complete)
-                thread.start()
-                self._completing = thread
-            except RuntimeError:  # Python starts no thread in `atexit`, where an attached script leaves the run.
-                complete()
+            self._start(None, path, then)
+
+    def _detach(self, saved: SavedState) -> live_state.Detached | None:
+        with suppress(Exception):  # The direct save reports it.
+            return live_state.detached(saved, self.devices, self.may_overlap, self._is_sharded)
+        return None
+
+    def _write_detached(self, unwritten: live_state.Detached, path: str, then: Callable[[bool], None]) -> None:
+        unwritten.offer_shards()
+        if not group.current.process:
+            self._start(unwritten, path, then)
+
+    def _start(self, unwritten: live_state.Detached | None, path: str, then: Callable[[bool], None]) -> None:
+        complete = partial(self._complete, self._completing, unwritten, path, then)
+        try:
+            thread = threading.Thread(target=complete)
+            thread.start()
+            self._completing = thread
+        except RuntimeError:  # Python starts no thread in `atexit`, where an attached script leaves the run.
+            complete()
 
     def _write_aside(self, saved: SavedState) -> None:
         os.makedirs(os.path.dirname(str(self._path)), 0o700, exist_ok=True)

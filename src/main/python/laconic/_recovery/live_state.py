@@ -13,7 +13,7 @@ from collections import Counter
 from collections.abc import Callable, Iterable, Sequence
 from contextlib import suppress
 from itertools import count
-from typing import Any, NamedTuple
+from typing import Any
 
 import torch
 
@@ -31,30 +31,42 @@ COPIED_MAX = 64 << 20
 OF_FREE_MEMORY = 0.25
 """A larger copy may take this share of a GPU's free memory."""
 
+Shards = list[tuple[torch.Tensor, torch.Tensor]]
+"""Each one's place in a whole tensor, and its values."""
+
 _saves = count()
-_shards: dict[int, list[tuple[torch.Tensor, torch.Tensor]]] = {}
-"""By the number of a save, this process's shards that are still to be written: each one's place, and its values."""
+_shards: dict[int, Shards] = {}
+"""By the number of a save, this process's shards that are still to be written."""
 
 
-class Detached(NamedTuple):
+class Detached:
     """A state that no longer needs the training's thread."""
 
-    state: SavedState
-    tensors: list[torch.Tensor]  # those of `state`
-    devices: list[torch.device]
-    number: int | None  # for `write_shards`; None without shards
+    def __init__(
+        self, state: SavedState, tensors: list[torch.Tensor], devices: list[torch.device], shards: Shards | None
+    ) -> None:
+        """tensors: those of the state. shards: None if no process has any."""
+        self._state, self._tensors, self._devices, self._shards = state, tensors, devices, shards
+        self._number: int | None = None
+
+    def offer_shards(self) -> None:
+        """Each process that has this state calls it before `write`."""
+        if self._shards is not None:
+            self._number = next(_saves)
+            _shards[self._number], self._shards = self._shards, None
+            group.current.barrier()
 
     def write(self, write: Callable[[SavedState], None]) -> None:
         """For the leader's thread."""
-        if self.number is not None:
+        if self._number is not None:
             try:
-                have_written = group.current.ask_followers(self.number)
+                have_written = group.current.ask_followers(self._number)
             finally:
-                write_shards(self.number)
+                write_shards(self._number)
             if not all(have_written):
                 raise RuntimeError("a process of the worker could not read its shards")
-        with _device.own_streams(self.devices), _device.unlocked_downloads(self.tensors):
-            write(self.state)
+        with _device.own_streams(self._devices), _device.unlocked_downloads(self._tensors):
+            write(self._state)
 
 
 def write_shards(number: int) -> bool:
@@ -93,14 +105,14 @@ def detached(saved: SavedState, devices: Sequence[torch.device], may_mix: bool, 
         return None
     devices = list(dict.fromkeys([*devices, *_device.devices_of(own.values())]))
     _device.hand_over(devices)
-    number = _divide({key: each for key, each in parts.items() if sharded.is_sharded(each)}, own)
+    shards = _divide({key: each for key, each in parts.items() if sharded.is_sharded(each)}, own)
     parts.update(own)
 
     class Reader(pickle.Unpickler):
         def persistent_load(self, key: int) -> Any:
             return parts[key]
 
-    return Detached(Reader(io.BytesIO(rest.getvalue())).load(), list(own.values()), devices, number)
+    return Detached(Reader(io.BytesIO(rest.getvalue())).load(), list(own.values()), devices, shards)
 
 
 def _kept(tensors: dict[int, torch.Tensor], may_change: dict[int, torch.Tensor]) -> dict[int, torch.Tensor] | None:
@@ -133,19 +145,18 @@ def _free(device: torch.device) -> int:
     return sum(each["totalBytes"] - each["usedBytes"] for each in _device.gpu_memory([device]) or ())
 
 
-def _divide(divided: dict[int, torch.Tensor], own: dict[int, torch.Tensor]) -> int | None:
-    """Replaces this process's rows in `own` by whole tensors on the disk, which `write_shards` fills."""
+def _divide(divided: dict[int, torch.Tensor], own: dict[int, torch.Tensor]) -> Shards | None:
+    """Replaces this process's rows in `own` by whole tensors on the disk, which `write_shards` will fill."""
     if not divided:
         return None
     wholes = dict(zip(divided, sharded.on_disk([(each.shape, each.dtype) for each in divided.values()])))
-    _shards[number := next(_saves)] = [
+    shards = [
         (sharded.part(wholes[key], each), own[key].detach())
         for key, each in divided.items()
         if sharded.is_first_holder(each)
     ]
     own.update(wholes)
-    group.current.barrier()  # The leader's thread may ask at once.
-    return number
+    return shards
 
 
 def _moments_of(saved: SavedState) -> dict[int, torch.Tensor]:

@@ -57,14 +57,39 @@ class Saves:
         return self._snapshots.has_current_state() and self._snapshots.is_saver
 
     def save_periodically(self) -> None:
+        if self._is_due():
+            self.is_hurried = False
+            self.save()
+
+    def stage(self) -> Callable[[], None] | None:
+        """Call it when a report is staged. If a save is due, it copies the state as it will be after that report.
+
+        Returns what to call once the report is healthy, and sent. None if the loop must wait for the report, and save
+        then.
+        """
+        if not group.current.from_leader(self._is_due):
+            return lambda: None
+        step, rounds, saves = self._position.step, self._rounds, self.consolidate()
+        after: SavedState = {"round": self._connection.round + 1, "taken": 0, "unsent": max(0, rounds.owed - 1)}
+        write = self.files.stage(lambda: {**self._snapshots.saved(), **after}) if saves else None
+        if group.current.from_leader(lambda: saves and not write):
+            return None
+
+        def on_sent() -> None:
+            self.is_hurried = False
+            if write:
+                self._snapshots.saved_step = step
+                write()
+
+        return on_sent
+
+    def _is_due(self) -> bool:
         due = (
             group.current.from_leader(self.files.is_due)
             if self._objects.sharded or self._is_sharded
             else self.files.is_due()
         )
-        if (due or self.is_hurried) and not self._state.is_in(Phase.DEPARTING):
-            self.is_hurried = False
-            self.save()
+        return (due or self.is_hurried) and not self._state.is_in(Phase.DEPARTING)
 
     def save_if_quick(self) -> None:
         if group.current.from_leader(self.files.is_quick):
