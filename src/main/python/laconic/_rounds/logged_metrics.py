@@ -52,7 +52,7 @@ class LoggedMetrics:
                 if step is not None:
                     self.numbers.add(name, step, float(value))
             else:
-                kept = self._use(value, partial(self._measure, name, step))
+                kept = self._use(value, partial(self._measure, self._means, name, step))
                 if name == "loss":
                     self.last_losses.append(kept)
 
@@ -72,13 +72,13 @@ class LoggedMetrics:
                 with suppress(TypeError, ValueError, RuntimeError):  # an array, or a complex number
                     self._use(value, partial(self.numbers.add, str(name), step))
 
-    def _measure(self, name: str, step: int | None, value: float) -> None:
+    def _measure(self, means: dict[str, list[float]], name: str, step: int | None, value: float) -> None:
         if step is not None:
             self.numbers.add(name, step, value)
-        self._means.setdefault(name, []).append(value)
+        means.setdefault(name, []).append(value)
 
     def download(self, downloads: _device.Downloads) -> None:
-        """Fetches the values that are on a GPU. `take` has them after `downloads.wait`."""
+        """Fetches the values that are on a GPU. A closed round has them after `downloads.wait`."""
         for value, use in self._on_device:
             downloads.add(value, partial(_use_number, use))
         self._on_device.clear()
@@ -96,18 +96,22 @@ class LoggedMetrics:
                 downloads.add(each, partial(_use_number, losses.append))
         return losses
 
-    def take(self) -> dict[str, float]:
-        """Each measurement's mean since the last call, and each counter's rate per second over the last `ROUNDS`
-        rounds."""
-        now = time.monotonic()
+    def close(self) -> Callable[[], dict[str, float]]:
+        """Ends a round. Later values belong to the next one. Returns a function to call after the downloads.
+
+        That function gives each measurement's mean, and each counter's rate per second over the last `ROUNDS` rounds.
+        """
+        means, self._means = self._means, {}
+        return partial(self._take, means, dict(self.counts), time.monotonic())
+
+    def _take(self, means: dict[str, list[float]], counts: dict[str, int], now: float) -> dict[str, float]:
         since, before = self._earlier[0]
-        taken = {name: sum(values) / len(values) for name, values in self._means.items()}
-        for name, count in self.counts.items():
+        taken = {name: sum(values) / len(values) for name, values in means.items()}
+        for name, count in counts.items():
             taken[f"{name}_per_s"] = (count - before.get(name, 0)) / max(now - since, 1e-9)
-        self._means.clear()
         if not before:  # The first round includes the wait for the other workers to begin.
             self._earlier.clear()
-        self._earlier.append((now, dict(self.counts)))
+        self._earlier.append((now, counts))
         return {name: value for name, value in taken.items() if COLUMN.fullmatch(name)}
 
 
