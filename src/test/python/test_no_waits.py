@@ -96,6 +96,8 @@ def test_a_planted_wait_is_found(new_run):
 HUGGING_FACE = """
     from transformers import Trainer, TrainerCallback, TrainingArguments
     torch.cuda.device_count, os.environ["ACCELERATE_TORCH_DEVICE"] = lambda: 1, "cuda:0"
+    # torch's own grouping is C++, which would take the stand-in's gradients for the host's.
+    nn.utils.clip_grad._group_tensors_by_device_and_dtype = lambda lists: {{(inputs.device, None): (lists, None)}}
     class Model(nn.Module):
         def __init__(self):
             super().__init__()
