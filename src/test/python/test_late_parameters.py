@@ -6,6 +6,7 @@ import pytest
 from dealer import Dealer, ListDealer
 from nets import torch
 
+from laconic._exchange.finite import Finite
 from laconic._recovery.health import Health
 from laconic._rounds.rounds import AUTO
 
@@ -139,7 +140,7 @@ def test_spoiled_moments_begin_anew_if_the_saved_ones_have_another_shape():
     optimizer.step()
     saved = {0: {"step": torch.tensor(5.0), "exp_avg": torch.ones(2), "exp_avg_sq": torch.ones(2)}}
 
-    Health._heal_moments(None, optimizer, saved, is_eager=False, are_all_spoiled=False)
+    Health._heal_moments(None, optimizer, saved, is_eager=False, are_all_spoiled=False, are_finite=Finite())
 
     assert lists(optimizer.state[p]) == {"step": 0, "exp_avg": [0, 0, 0], "exp_avg_sq": [0, 0, 0]}
 
