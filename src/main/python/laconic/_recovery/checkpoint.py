@@ -86,7 +86,6 @@ class StateFiles:
         self._is_failing = False
         self._error = ""  # of the last save that has failed
         self._seconds = 0.0  # the duration of the last periodic save
-        self._is_unconfirmed = False  # whether the last save lacks its name
         self._completing: threading.Thread | None = None
         self.may_overlap = False  # whether the optimizers' moments may be of several steps
         self.devices: Sequence[torch.device] = ()  # the model's accelerators
@@ -155,24 +154,25 @@ class StateFiles:
         self.wait()
         return self._seconds <= QUICK_SECONDS
 
-    def save_periodically(self, saved: Callable[[], SavedState], counts: bool = True) -> None:
-        """counts: with False, the file gets its name only in `confirm`."""
+    def save_periodically(self, saved: Callable[[], SavedState]) -> None:
         began = time.monotonic()
-        self._write(saved(), str(self._path), lambda _: self.pause_after(time.monotonic() - began), counts)
+        self._write(saved(), str(self._path), lambda _: self.pause_after(time.monotonic() - began))
 
-    def confirm(self) -> None:
-        """Lets the last save count, if it does not yet. It waits for no disk."""
+    def stage(self, saved: Callable[[], SavedState]) -> Callable[[], None] | None:
+        """Copies the state for a periodic save. Returns the function that has it written, which the caller may drop.
 
-        def name() -> None:
-            try:
-                if not self._is_failing:
-                    os.replace(f"{self._path}.new", str(self._path))
-            except OSError as error:
-                self._fail(str(self._path), error)
+        None if the training must stand still for that save.
+        """
+        began = time.monotonic()
+        if not (unwritten := self._detach(saved())):
+            return None
+        copying = time.monotonic() - began
 
-        if self._is_unconfirmed and not group.current.process:
-            self._is_unconfirmed = False
-            self._queue(name)
+        def write() -> None:
+            began = time.monotonic() - copying
+            self._write_detached(unwritten, str(self._path), lambda _: self.pause_after(time.monotonic() - began))
+
+        return write
 
     def pause_after(self, seconds: float) -> None:
         """Schedules the next periodic save as if the last one had taken this many seconds."""
@@ -233,43 +233,44 @@ class StateFiles:
         if self._completing:
             self._completing.join()
 
-    def _write(self, saved: SavedState, path: str, then: Callable[[bool], None], counts: bool = True) -> None:
+    def _write(self, saved: SavedState, path: str, then: Callable[[bool], None]) -> None:
         """Writes atomically. then: learns whether that has worked.
 
         After a failure the training continues, and the next save tries again.
         """
-        self._is_unconfirmed = not counts
+        if unwritten := self._detach(saved):
+            self._write_detached(unwritten, path, then)
+            return
+        self.wait()
         try:
-            unwritten = live_state.detached(saved, self.devices, self.may_overlap, self._is_sharded)
-            if not unwritten:
-                self.wait()
-                saved = sharded.gathered(saved) if self._is_sharded else saved
+            saved = sharded.gathered(saved) if self._is_sharded else saved
             if group.current.process:
                 return
-            if not unwritten:
-                self._write_aside(saved)
+            self._write_aside(saved)
         except Exception as error:  # noqa: BLE001 (a full disk, or any error of an object that cannot be pickled)
-            self.wait()
             self._fail(path, error)
             then(False)
         else:
-            self._queue(partial(self._complete, unwritten, path, then, counts))
+            self._start(None, path, then)
 
-    def _queue(self, work: Callable[[], None]) -> None:
-        """Has a thread do the work, after the earlier work."""
-        earlier = self._completing
+    def _detach(self, saved: SavedState) -> live_state.Detached | None:
+        with suppress(Exception):  # The direct save reports it.
+            return live_state.detached(saved, self.devices, self.may_overlap, self._is_sharded)
+        return None
 
-        def in_turn() -> None:
-            if earlier:
-                earlier.join()
-            work()
+    def _write_detached(self, unwritten: live_state.Detached, path: str, then: Callable[[bool], None]) -> None:
+        unwritten.offer_shards()
+        if not group.current.process:
+            self._start(unwritten, path, then)
 
+    def _start(self, unwritten: live_state.Detached | None, path: str, then: Callable[[bool], None]) -> None:
+        complete = partial(self._complete, self._completing, unwritten, path, then)
         try:
-            thread = threading.Thread(target=in_turn)
+            thread = threading.Thread(target=complete)
             thread.start()
             self._completing = thread
         except RuntimeError:  # Python starts no thread in `atexit`, where an attached script leaves the run.
-            in_turn()
+            complete()
 
     def _write_aside(self, saved: SavedState) -> None:
         os.makedirs(os.path.dirname(str(self._path)), 0o700, exist_ok=True)
@@ -277,16 +278,21 @@ class StateFiles:
             torch.save(saved, file)
 
     def _complete(
-        self, unwritten: live_state.Detached | None, path: str, then: Callable[[bool], None], counts: bool
+        self,
+        earlier: threading.Thread | None,
+        unwritten: live_state.Detached | None,
+        path: str,
+        then: Callable[[bool], None],
     ) -> None:
+        if earlier:
+            earlier.join()
         try:
             if unwritten:
                 unwritten.write(self._write_aside)
             _checksums.add(f"{self._path}.new")
             with open(f"{self._path}.new", "r+b") as file:
                 os.fsync(file.fileno())
-            if counts:
-                os.replace(file.name, path)
+            os.replace(file.name, path)
             self._is_failing = False
         except (OSError, RuntimeError, EOFError) as error:
             self._fail(path, error)

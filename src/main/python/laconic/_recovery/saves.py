@@ -61,25 +61,27 @@ class Saves:
             self.is_hurried = False
             self.save()
 
-    def stage(self) -> Callable[[], None]:
-        """As `save_periodically`, for a report that is staged. The state is that of the report's copy.
+    def stage(self) -> Callable[[], None] | None:
+        """Call it when a report is staged. If a save is due, it copies the state as it will be after that report.
 
-        The save counts only after a call of the result, because the report may turn out bad.
+        Returns what to call once the report is healthy, and sent. None if the loop must wait for the report, and save
+        then.
         """
-        if not self._is_due():
+        if not group.current.from_leader(self._is_due):
             return lambda: None
-        step, has_state = self._position.step, self.consolidate()
-        if has_state:
-            reported: SavedState = {"round": self._connection.round + 1, "taken": 0, "unsent": self._rounds.owed - 1}
-            self.files.save_periodically(lambda: {**self._snapshots.saved(), **reported}, counts=False)
+        step, rounds, saves = self._position.step, self._rounds, self.consolidate()
+        after: SavedState = {"round": self._connection.round + 1, "taken": 0, "unsent": max(0, rounds.owed - 1)}
+        write = self.files.stage(lambda: {**self._snapshots.saved(), **after}) if saves else None
+        if group.current.from_leader(lambda: saves and not write):
+            return None
 
-        def confirm() -> None:
+        def on_sent() -> None:
             self.is_hurried = False
-            if has_state:
+            if write:
                 self._snapshots.saved_step = step
-                self.files.confirm()
+                write()
 
-        return confirm
+        return on_sent
 
     def _is_due(self) -> bool:
         due = (

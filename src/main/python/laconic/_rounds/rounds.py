@@ -63,8 +63,8 @@ class Events(NamedTuple):
     heals: Callable[[], bool]
     """Follows a report that is not healthy. Returns whether the worker has a healthy state again."""
     reported: Callable[[], None]
-    staged: Callable[[], Callable[[], None]]
-    """Follows the copy of a staged report. The returned function takes the place of `reported` if that is healthy."""
+    staged: Callable[[], Callable[[], None] | None]
+    """Returns what takes the place of `reported` for a healthy report. None if the loop must wait for the report."""
     unanswered: Callable[[bool], None]
     """The loop has steps, and looks for the last report's answer. Gets whether the loop will wait for that answer."""
     merging: Callable[[], AbstractContextManager[None]]
@@ -343,8 +343,10 @@ class Rounds:
         with self._copying():
             collected = self._events.collect(downloads)
             self._exchange.stage(self._request["report"], downloads)
-        times, self._reported_at = self._timer.take(), time.monotonic()
-        self._staged = _Staged(downloads, collected, self._events.staged(), self.taken, times)
+        times, self._reported_at, reported = self._timer.take(), time.monotonic(), self._events.staged()
+        self._staged = _Staged(downloads, collected, reported or self._events.reported, self.taken, times)
+        if not reported:
+            self.finish_report()
 
     def poll(self, waits: bool = False) -> None:
         """Sends a staged report if it has landed, and is healthy. The script may be in the middle of a step.
