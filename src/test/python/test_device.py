@@ -81,6 +81,9 @@ BUSY = """
 
 ROUND_STEPS, FRAGMENTS = 4, 2
 
+ROUND_STEPS_MAX = 50 if gpu.IS_REAL else 2 * ROUND_STEPS
+"""A round lasts until its copy has landed. The two workers share a real GPU, and their steps are tiny."""
+
 
 def busy(new_run, steps, dtype="float32", pace="own", planted="pass"):
     """A run with the automatic settings, the screen, logged numbers and periodic saves.
@@ -107,14 +110,14 @@ def test_steps_and_their_rounds_make_no_wait_for_the_gpu(new_run, steps, dtype, 
     run = busy(new_run, steps, dtype, pace)
     assert not waits(run)
     for (first, last), (_, uploaded), saved in zip(*map(run.values, ["reports", "uploaded", "saved"])):
-        assert last - first >= steps / (2 * ROUND_STEPS) and saved[1] > saved[0]
+        assert last - first >= steps / ROUND_STEPS_MAX and saved[1] > saved[0]
         assert 0 < uploaded <= (last - first) * len(run.x) / FRAGMENTS
     assert run.dealer.sizes.keys() == {0, 1} and all("loss" in run.logged[rank] for rank in (0, 1))
 
 
 @pytest.mark.parametrize("planted", ["loss.item()", "laconic._rounds.rounds.Rounds._may_stage = lambda _: False"])
 def test_a_planted_wait_is_found(new_run, planted):
-    assert waits(busy(new_run, 20, planted=planted))
+    assert waits(busy(new_run, 15 + ROUND_STEPS_MAX, planted=planted))
 
 
 def test_a_reading_has_the_gpus_name_and_memory(last):

@@ -130,6 +130,7 @@ ONE_ENTRY_FOR_EACH_STEP = """
         torch.distributed.init_process_group("gloo")
     gpus = gpu.install(toy.process())
     gpus.lag += 2 * toy.process()
+    laconic._device._pourer.shutdown()  # The second thread's time is not virtual.
 
     def has_line(*_):  # Each answer is there in time.
         return True
@@ -197,9 +198,7 @@ def test_the_steps_after_a_bad_update_are_dealt_again(new_run, error, bad, proce
 
 
 def test_a_report_leaves_before_the_optimizers_step_if_it_has_landed(new_run):
-    """The device is one backward pass behind. Only the second thread is left out, because its time is not virtual."""
-    before = "gpus.lag = 1; laconic._device._pourer.shutdown()"
-    run = marking(new_run, before=before)
+    run = marking(new_run, before="gpus.lag = 1")
     train_checking_the_dealer(run)
     assert all({status["steps"] for status in each[1:10]} == {2} for each in run.statuses.values())
     assert not any(is_staged for taken in run.values("taken") for _, is_staged in taken)
