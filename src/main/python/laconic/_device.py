@@ -8,17 +8,21 @@ from __future__ import annotations
 import socket
 import threading
 from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
-from contextlib import AbstractContextManager, ExitStack, contextmanager, nullcontext
-from functools import partial
+from concurrent.futures import Future, ThreadPoolExecutor
+from contextlib import AbstractContextManager, ExitStack, contextmanager, nullcontext, suppress
+from functools import cache, partial
 from typing import Any
 
 import torch
 
 PINNED_BYTES = 256 << 20
-"""The most pinned memory that a report or a merge holds.
+"""The most pinned memory that a merge holds, or a report that is not staged.
 
 A larger report waits several times, and a larger tensor or merge is not pinned.
 """
+
+RESERVE = 0.05
+"""The share of a GPU's memory that is never spare. The allocator leaves gaps, and a later batch may be larger."""
 
 
 def is_on_host(tensor: torch.Tensor) -> bool:
@@ -28,6 +32,17 @@ def is_on_host(tensor: torch.Tensor) -> bool:
 def devices_of(tensors: Iterable[torch.Tensor]) -> list[torch.device]:
     """The accelerators that hold these tensors, in the order of the tensors."""
     return list(dict.fromkeys(tensor.device for tensor in tensors if not is_on_host(tensor)))
+
+
+def can_stage(devices: Collection[torch.device]) -> bool:
+    """Whether there are such devices, and all have side streams."""
+    return bool(devices) and all(device.type == "cuda" for device in devices)
+
+
+def spare_memory(device: torch.device) -> int:
+    """The bytes of a GPU that were unused even at this process's peak. Waits for no kernel."""
+    free, total = torch.cuda.mem_get_info(device)
+    return int(free + torch.cuda.memory_reserved(device) - torch.cuda.max_memory_allocated(device) - RESERVE * total)
 
 
 def allow_threads(devices: Iterable[torch.device]) -> bool:
@@ -51,6 +66,13 @@ def own_streams(devices: Iterable[torch.device]) -> Iterator[None]:
             stream.wait_stream(torch.cuda.default_stream(device))
             stack.enter_context(torch.cuda.stream(stream))
         yield
+
+
+def hand_over(devices: Iterable[torch.device]) -> None:
+    """Lets a later `own_streams` wait for the kernels so far, even if the script has a stream of its own."""
+    for device in [each for each in devices if each.type == "cuda"]:
+        if (current := torch.cuda.current_stream(device)) != (default := torch.cuda.default_stream(device)):
+            default.wait_stream(current)
 
 
 @contextmanager
@@ -95,11 +117,25 @@ def clone(tensor: torch.Tensor) -> torch.Tensor:
 def upload(values: torch.Tensor, device: torch.device, pin: bool = False) -> torch.Tensor:
     """The values on a device. The caller may overwrite them at once.
 
-    pin: whether to copy them through pinned memory, so that the call returns while the GPU is busy.
+    pin: whether they travel through pinned memory and on a side stream. The call then returns while the GPU is busy,
+    and they travel while the GPU works off its queue.
     """
     if device.type != "cuda" or not is_on_host(values):
         return values.to(device)
-    return (values.pin_memory() if pin else values).to(device, non_blocking=True)
+    if not pin:
+        return values.to(device, non_blocking=True)
+    side, computing = _side_stream(device, "up"), torch.cuda.current_stream(device)
+    with torch.cuda.stream(side):
+        uploaded = values.pin_memory().to(device, non_blocking=True)
+    computing.wait_stream(side)
+    uploaded.record_stream(computing)
+    return uploaded
+
+
+@cache
+def _side_stream(device: torch.device, direction: str) -> torch.cuda.Stream:
+    """A download waits for the script's kernels, and an upload must not queue behind it."""
+    return torch.cuda.Stream(device)  # type: ignore[no-untyped-call]
 
 
 class Downloads:
@@ -142,6 +178,110 @@ class Downloads:
             use(to_host(values))
 
 
+_pourer = ThreadPoolExecutor(1, "laconic-report")
+
+
+class StagedDownloads(Downloads):
+    """Copies tensors within their GPUs, and from there to the host on a side stream. Nothing waits for them.
+
+    Call `add` for each tensor, and then `start`. The script may then train on. Once `has_landed` is true, `wait` is
+    free, and calls each `use` with the values as of `start`. For other accelerators, and for more than `PINNED_BYTES`,
+    `start` waits.
+    """
+
+    def __init__(self) -> None:
+        super().__init__()
+        self._added: list[tuple[torch.Tensor, Callable[[torch.Tensor], object]]] = []
+        self._events: list[torch.cuda.Event] = []
+        self._held: list[torch.Tensor] = []  # A side stream or the second thread still uses them.
+        self._poured: Future[None] | None = None
+
+    def add(self, tensor: torch.Tensor, use: Callable[[torch.Tensor], object]) -> None:
+        """The tensor must keep its values until `start`. If it is on the host, `use` is called now."""
+        if is_on_host(tensor):
+            use(tensor)
+        else:
+            self._added.append((tensor.detach(), use))
+
+    def pour(self, copies: Sequence[tuple[torch.Tensor, Callable[[torch.Tensor], object]]]) -> None:
+        """Sends large tensors that nobody changes. A second thread calls each function with the values on the host.
+
+        So the script's thread is free to queue kernels meanwhile. Call it at most once.
+        """
+        places = [(self._leave(tensor), write) for tensor, write in copies]
+        self._held += [place for place, _ in places]
+        events = {tensor.device: event for (tensor, _), event in zip(copies, self._events[-len(copies) :])}
+
+        def work() -> None:
+            """Its calls of CUDA end with the transfers. A later one could spoil the script's capture of a graph."""
+            for device, event in events.items():
+                if threading.current_thread() is not threading.main_thread():
+                    torch.cuda.set_device(device)  # A thread begins on GPU 0, and would take memory there.
+                event.synchronize()
+            for place, write in places:
+                write(place)
+
+        try:
+            self._poured = _pourer.submit(work)
+        except RuntimeError:  # Python is exiting, and a notebook's last rounds come only then.
+            work()
+
+    def start(self) -> None:
+        added, self._added = self._added, []
+        tensors = [tensor for tensor, _ in added]
+        suits = all(each.device.type == "cuda" and is_plain(each) for each in tensors if each.numel())
+        if suits and sum(each.nbytes for each in tensors) <= PINNED_BYTES:
+            with suppress(torch.cuda.OutOfMemoryError):
+                self._pending += zip(self._send(tensors), (use for _, use in added))
+                return
+        at_once = Downloads()
+        for tensor, use in added:
+            at_once.add(tensor, use)
+        at_once.wait()
+
+    def _send(self, tensors: list[torch.Tensor]) -> list[torch.Tensor]:
+        """Returns the places on the host. It takes one kernel and one transfer for each device and type."""
+        kinds: dict[tuple[torch.device, torch.dtype], list[int]] = {}
+        for index, tensor in enumerate(tensors):
+            kinds.setdefault((tensor.device, tensor.dtype), []).append(index)
+        places = {}
+        for indexes in kinds.values():
+            staged = torch.cat([tensors[index].reshape(-1) for index in indexes])
+            parts = self._leave(staged).split([tensors[index].numel() for index in indexes])
+            places.update({index: part.view(tensors[index].shape) for index, part in zip(indexes, parts)})
+        return [places[index] for index in range(len(tensors))]
+
+    def _leave(self, staged: torch.Tensor) -> torch.Tensor:
+        side = _side_stream(staged.device, "down")
+        side.wait_stream(torch.cuda.current_stream(staged.device))
+        with torch.cuda.stream(side):
+            place = staged.to("cpu", non_blocking=True)
+        event = torch.cuda.Event(blocking=True)  # type: ignore[no-untyped-call]  # A wait for it takes no core.
+        event.record(side)
+        self._events.append(event)
+        self._held.append(staged)
+        return place
+
+    def has_landed(self) -> bool:
+        """Never waits. The processes of a group may get different answers."""
+        self.start()
+        if self._events and torch.cuda.is_current_stream_capturing():  # A question would spoil the capture.
+            return False
+        have_landed = all(event.query() for event in self._events)  # type: ignore[no-untyped-call]
+        return have_landed and (not self._poured or self._poured.done())
+
+    def wait(self) -> None:
+        """Waits for these copies, and not for the kernels that came after `start`."""
+        self.start()
+        for event in self._events:
+            event.synchronize()
+        if self._poured:
+            self._poured.result()
+        pending, self._pending, self._events, self._held, self._poured = self._pending, [], [], [], None
+        for values, use in pending:
+            use(values)
+
+
 def load(
     path: str, devices: Sequence[torch.device], on_host: Callable[[Any], Iterable[Any]], maps: bool = False
 ) -> Any:
@@ -171,7 +311,7 @@ def load(
             return placed[id(value)]
         placed[id(value)] = value
         if isinstance(value, torch.Tensor) and value.layout == torch.strided and is_on_host(value):
-            placed[id(value)] = value.to(homes.get(value.untyped_storage().data_ptr(), value.device))
+            placed[id(value)] = upload(value, homes.get(value.untyped_storage().data_ptr(), value.device))
             placed[-id(value)] = value  # Its id must not be used again.
         elif type(value) is tuple:
             placed[id(value)], placed[-id(value)] = tuple(map(place, value)), value
@@ -323,6 +463,19 @@ def is_paged(owner: Any) -> bool:
     Such a moment seems to be on the host, but WSL crashes at a read while the GPU works.
     """
     return getattr(owner, "is_paged", False)
+
+
+@contextmanager
+def showing_scale(scaler: torch.amp.GradScaler, shown: Callable[[torch.Tensor], object]) -> Iterator[None]:
+    """In the `with` block the scaler's `state_dict` reads no tensor, and has what `shown` makes of each."""
+    fields, before = vars(scaler), dict(vars(scaler))
+    for name in "_scale", "_growth_tracker":
+        if fields.get(name) is not None:
+            fields.update({f"_init{name}": shown(fields[name]), name: None})
+    try:
+        yield
+    finally:
+        fields.update(before)
 
 
 def is_out_of_memory(error: BaseException) -> bool:
