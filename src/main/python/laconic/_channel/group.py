@@ -9,7 +9,6 @@ take the same decisions.
 from __future__ import annotations
 
 import atexit
-import functools
 import itertools
 import os
 import signal
@@ -317,16 +316,6 @@ def keep_store_private(torch: Any) -> None:
         return torch.distributed.PrefixStore(str(next(meetings)), torch.distributed.FileStore(path, -1))
 
     rendezvous._create_c10d_store = create_store
-
-
-def runs_on_leader[Method: Callable[..., Any]](method: Method) -> Method:
-    """The method runs in the leader. All processes get its result."""
-
-    @functools.wraps(method)
-    def in_leader(*arguments: Any, **named: Any) -> Any:
-        return current.from_leader(functools.wraps(method)(lambda: method(*arguments, **named)))
-
-    return cast(Method, in_leader)
 
 
 def _gathering() -> None:
