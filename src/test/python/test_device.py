@@ -8,10 +8,14 @@ from nets import torch
 
 # isort: split
 import gpu
+import signs
 from plain import assert_close, replayed
 from scripts import script
 
 from laconic import _device, doctor
+from laconic._exchange.bits import Bits
+from laconic._exchange.exchange import Exchange
+from laconic._exchange.trained_parameters import TrainedParameters
 from laconic._recovery import checkpoint, live_state
 
 ON_GPU = "gpu.install(toy.rank())\nmodel.to('cuda')\n"
@@ -30,6 +34,25 @@ def last():
 def test_a_report_and_a_merge_are_exact(last, dtype, tmp_path):
     check = doctor.check_exchange(str(last), dtype, str(tmp_path))
     assert check.verdict == doctor.OK, check.text
+
+
+@pytest.mark.parametrize("dtype", [torch.float32, torch.bfloat16])
+@pytest.mark.parametrize("layers", [[(1.0, 1), (1.0, 1)], [(1.0, 2)]], ids=["two messages", "two planes"])
+def test_bits_are_expanded_exactly(last, dtype, layers, tmp_path):
+    random = np.random.default_rng(1)
+    terms = [signs.compressed(random.normal(size=99_990) * (random.random(99_990) > 0.002)) for _ in range(2)]
+    terms = [each.astype(np.float32) for each in terms]
+    fields = signs.write(str(tmp_path / "bits"), [((3, 99_993), terms)])
+    fields["batches"][0]["layers"] = layers
+    model = torch.nn.ParameterList(torch.ones(size, dtype=dtype, device=last) for size in (7, 70_001, 29_992))
+    exchange = Exchange(TrainedParameters(model), None)
+
+    exchange.merge([], bits=Bits(fields))
+
+    exact = torch.from_numpy(np.pad(terms[0] + terms[1], (3, 7))) + 1
+    assert torch.equal(torch.cat([*model]).detach().cpu(), exact.to(dtype))
+    if dtype == torch.bfloat16:
+        assert torch.equal(torch.cat([*exchange.saved()["lost"].values()]), (exact - exact.to(dtype)).to(dtype))
 
 
 def test_copied_moments_give_the_same_step(last):
