@@ -50,13 +50,14 @@ def test_each_process_expands_its_own_shard(new_run):
     assert_equal(*(run.start().train().finish() for run in runs))
 
 
-def merge(model, folder, change):
-    exchange = Exchange(TrainedParameters(model), None)
-    exchange.merge([], bits=bits.Bits(signs.write(str(folder / "bits"), [((0, len(change)), [change])])))
+@pytest.fixture
+def gpus():
+    with gpu.installed() as installed:
+        yield installed
 
 
 @pytest.mark.parametrize("dtype", [torch.float32, torch.bfloat16])
-def test_more_tensors_take_no_more_kernels(tmp_path, dtype):
+def test_more_tensors_take_no_more_kernels(gpus, tmp_path, dtype):
     def kernels(tensors):
         model = torch.nn.ParameterList(torch.zeros(4096 // tensors, dtype=dtype).to("cuda") for _ in range(tensors))
         exchange = Exchange(TrainedParameters(model), None)
@@ -69,27 +70,27 @@ def test_more_tensors_take_no_more_kernels(tmp_path, dtype):
         assert counts["uploaded"] == 2 * 16 * (32 + 2) and not counts["waits"] and not counts["stalls"]
         return counts["kernels"]
 
-    with gpu.installed() as gpus:
-        assert kernels(64) == kernels(2) <= 20
+    assert kernels(64) == kernels(2) <= 20
 
 
 @pytest.mark.parametrize("dtype", [torch.float32, torch.bfloat16])
-def test_parameters_that_share_memory_get_both_changes(tmp_path, dtype):
-    model = torch.nn.ParameterList(torch.zeros(4, dtype=dtype) for _ in range(2))
+def test_parameters_that_share_memory_get_both_changes(gpus, tmp_path, dtype):
+    model = torch.nn.ParameterList(torch.zeros(4, dtype=dtype, device="cuda") for _ in range(2))
     model[1].data = model[0].data
-    merge(model, tmp_path, np.float32([1, 1, -1, 0, 1, -1, -1, 1]))
+    fields = signs.write(str(tmp_path / "bits"), [((0, 8), [np.float32([1, 1, -1, 0, 1, -1, -1, 1])])])
+    Exchange(TrainedParameters(model), None).merge([], bits=bits.Bits(fields))
     assert model[0].tolist() == [2, 0, -2, 1]
 
 
-def test_changes_are_added_before_more_are_made(monkeypatch):
+def test_changes_are_added_before_more_are_made(gpus, monkeypatch):
     monkeypatch.setattr(additions, "ENTRIES_MAX", 8)
-    model = torch.nn.ParameterList(torch.zeros(4) for _ in range(5))
+    model = torch.nn.ParameterList(torch.zeros(4, device="cuda") for _ in range(5))
     trained, added = TrainedParameters(model), []
 
     def changes():
         for piece in trained.pieces(trained.whole):
             added.append(sum(bool(each.any()) for each in model))
-            yield piece, torch.ones(4)
+            yield piece, torch.ones(4, device="cuda")
 
     additions.add(trained, {}, changes())
     assert added == [0, 0, 2, 2, 4] and all(each.tolist() == [1] * 4 for each in model)

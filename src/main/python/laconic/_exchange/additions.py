@@ -6,6 +6,7 @@ from collections.abc import Iterable
 
 import torch
 
+from laconic import _device
 from laconic._exchange import host_pass
 from laconic._exchange.trained_parameters import Piece, TrainedParameters
 
@@ -31,7 +32,7 @@ def add(trained: TrainedParameters, errors: RoundingErrors, changes: Iterable[Ch
     for piece, change in changes:
         waiting.setdefault((change.device, trained.parameters[piece.parameter].dtype), []).append((piece, change))
         entries += len(change)
-        if entries >= ENTRIES_MAX:
+        if entries >= ENTRIES_MAX or _device.is_on_host(change):  # On the host, small pieces stay in the cache.
             add_waiting()
             entries = 0
     add_waiting()

@@ -1,7 +1,6 @@
 package laconic.script.vector;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,7 +10,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import laconic.compress.SignMessage;
-import laconic.math.ParallelPasses;
 
 /**
  * Hands a merge's signs to a loop on a GPU, which expands them there. The bits have a file of their own, because the loop's next report
@@ -22,7 +20,7 @@ public final class BitsFile {
     /** More planes pile up only in an outage. With their masks they could be longer than floats. */
     private static final int PLANES_MAX = 12;
 
-    /** Bounds the GPU's memory for one batch. It takes about 120 MB for the usual two planes. */
+    /** Bounds the GPU's memory for one batch. With the usual two planes a batch has 16 million entries. */
     private static final int CELLS_MAX = (1 << 25) / SignMessage.BLOCK;
 
     private final Path path;
@@ -53,21 +51,10 @@ public final class BitsFile {
     public Map<String, Object> write() throws IOException {
         List<List<SignStack>> groups = groups();
         stacks.clear();
-        SignBatch[] batches = new SignBatch[groups.size()];
-        ByteBuffer[] bytes = new ByteBuffer[groups.size()];
-        ParallelPasses.each(groups.size(), 1, (from, to) -> {
-            for (int k = from; k < to; k++) {
-                batches[k] = new SignBatch(groups.get(k));
-                bytes[k] = batches[k].toBytes();
-            }
-        });
         List<Map<String, Object>> described = new ArrayList<>();
         try (FileChannel file = FileChannel.open(path, StandardOpenOption.WRITE)) {
-            for (int k = 0; k < batches.length; k++) {
-                described.add(batches[k].described(file.position()));
-                while (bytes[k].hasRemaining()) {
-                    file.write(bytes[k]);
-                }
+            for (List<SignStack> each : groups) {
+                described.add(new SignBatch(each, file).write());
             }
             file.truncate(file.position());
         }
