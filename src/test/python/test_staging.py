@@ -130,6 +130,7 @@ ONE_ENTRY_FOR_EACH_STEP = """
         torch.distributed.init_process_group("gloo")
     gpus = gpu.install(toy.process())
     gpus.lag += 2 * toy.process()
+    laconic._device._pourer.shutdown()  # The second thread's time is not virtual.
 
     def has_line(*_):  # Each answer is there in time.
         return True
@@ -197,9 +198,7 @@ def test_the_steps_after_a_bad_update_are_dealt_again(new_run, error, bad, proce
 
 
 def test_a_report_leaves_before_the_optimizers_step_if_it_has_landed(new_run):
-    """The device is one backward pass behind. Only the second thread is left out, because its time is not virtual."""
-    before = "gpus.lag = 1; laconic._device._pourer.shutdown()"
-    run = marking(new_run, before=before)
+    run = marking(new_run, before="gpus.lag = 1")
     train_checking_the_dealer(run)
     assert all({status["steps"] for status in each[1:10]} == {2} for each in run.statuses.values())
     assert not any(is_staged for taken in run.values("taken") for _, is_staged in taken)
@@ -209,3 +208,24 @@ def test_the_end_sends_a_report_that_has_not_landed(new_run):
     run = marking(new_run, before="gpus.lag = 1000")
     train_checking_the_dealer(run)
     assert all(taken[-1][1] for taken in run.values("taken"))
+
+
+def test_a_periodic_save_has_the_state_of_a_healthy_reports_copy(new_run):
+    saving = """
+    from laconic._recovery.saves import Saves
+
+    def stage(self, stage=Saves.stage):
+        self.is_hurried = True
+        confirm = stage(self)
+        if saved := self.last_saved():
+            toy.record(saved=[loop.current.connection.round, saved["round"], saved["position"]["step"], saved["taken"]])
+        return confirm
+
+    Saves.stage = stage
+    """
+    run = marking(new_run, saving.strip(), error="torch.nan if own == 20 and toy.rank() else 0")
+    train_checking_the_dealer(run)
+    for rank, saves in enumerate(run.values("saved")):
+        assert len({round for _, round, *_ in saves}) > 10
+        for open_round, round, step, taken in saves:
+            assert round <= open_round and [step, taken] == [run.statuses[rank][round - 1]["step"], 0]

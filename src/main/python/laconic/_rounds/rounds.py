@@ -343,9 +343,8 @@ class Rounds:
         with self._copying():
             collected = self._events.collect(downloads)
             self._exchange.stage(self._request["report"], downloads)
-        times, reported = self._timer.take(), self._events.staged()
+        times, self._reported_at, reported = self._timer.take(), time.monotonic(), self._events.staged()
         self._staged = _Staged(downloads, collected, reported or self._events.reported, self.taken, times)
-        self._reported_at = time.monotonic()
         if not reported:
             self.finish_report()
 
