@@ -2,11 +2,17 @@
 seconds."""
 
 import csv
+import re
 
 import pytest
 from rig import switch
 from rig.job import Job, again, steps
 from rig.paths import SCRIPTS
+
+
+def slow_workers(job):
+    """A worker's number may have its machine's name behind it."""
+    return re.findall(r"Worker (\d+) (?:\(\S+\) )?has a slow uplink", job.first.printed())
 
 
 @pytest.mark.slow
@@ -25,9 +31,7 @@ def test_a_machine_that_comes_with_a_slow_uplink_sends_less_often_and_all_its_pa
     print(result, "the last turns:", turns, job.first.printed())
     assert result.exit_codes == [0, 0, 0]
     assert result.models == 3 * [result.model_file]
-    assert (
-        job.first.printed().count("has a slow uplink") == job.first.printed().count("Worker 2 has a slow uplink") == 1
-    )
+    assert slow_workers(job) == ["2"]
     assert "was lost" not in job.first.printed()
     assert result.loss < 0.9, "a piece that worker 2 has never sent is still at 0"
     assert sorted(turns) == [0, 1, 2]
@@ -42,15 +46,15 @@ def test_the_run_follows_an_uplink_that_gets_slow_and_recovers(tmp_path, monkeyp
         assert "slow uplink" not in job.first.printed()
 
         switch.limit_uplink(1, 300_000)
-        job.wait("the verdict", lambda: "Worker 1 has a slow uplink" in job.first.printed())
+        job.wait("the verdict", lambda: "has a slow uplink" in job.first.printed())
         job.inject([steps(50)])
         assert "no longer slow" not in job.first.printed()
 
         switch.limit_uplink(1, 3_000_000)
-        job.wait("the recovery", lambda: "The uplink of worker 1 is no longer slow" in job.first.printed())
+        job.wait("the recovery", lambda: "no longer slow" in job.first.printed())
         result = job.finish()
 
     print(result, job.first.printed())
     assert result.exit_codes == [0, 0]
     assert result.models == 2 * [result.model_file]
-    assert job.first.printed().count("has a slow uplink") == 1
+    assert slow_workers(job) == ["1"]

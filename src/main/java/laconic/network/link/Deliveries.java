@@ -69,8 +69,9 @@ final class Deliveries {
 
     private boolean isInBurst;
     private long burstBegan;
+    private long burstBytes;
 
-    /** Of the burst's previous sample. After a stall many bytes arrive at once, so one sample amid a burst proves nothing. */
+    /** Of the burst's previous sample. */
     private double previousRate;
 
     private long sampleBytes;
@@ -134,10 +135,12 @@ final class Deliveries {
         if (!isInBurst) {
             isInBurst = true;
             burstBegan = oldest.millis;
+            burstBytes = 0;
             previousRate = Double.POSITIVE_INFINITY;
         }
         sampleBegan = sampleBytes == 0 ? oldest.millis : sampleBegan;
         sampleBytes += bytes;
+        burstBytes += bytes;
         sampleMillis += end - begin;
         queuedMillis += queued(arrival, newest);
         last = arrival;
@@ -164,17 +167,22 @@ final class Deliveries {
         isInBurst = false;
     }
 
+    /**
+     * Bytes may count in a later sample than their time: after a stall, or within an unfinished TLS record. So only two samples in a row prove a
+     * rate, or the whole burst so far.
+     */
     private void endSample() {
         if (sampleBytes == 0) {
             return;
         }
         double bits = (double) Byte.SIZE * sampleBytes;
         double rate = 1e3 * bits / Math.max(1, sampleMillis);
+        double ofBurst = 1e3 * Byte.SIZE * burstBytes / Math.max(1, passed(last) - burstBegan + PAUSE_MILLIS);
         samples.accept(new RateSample(
                 sampleBytes,
                 sampleBegan,
                 sampleMillis,
-                Math.min(rate, previousRate),
+                Math.max(ofBurst, Math.min(rate, previousRate)),
                 1e3 * bits / queuedMillis,
                 2 * queuedMillis > sampleMillis));
         previousRate = rate;

@@ -12,7 +12,7 @@ import laconic.network.socket.TcpConnection;
 record RateReport(Map<String, Rate> byReceiver) {
 
     /** A rate that has changed by a smaller factor is not worth a packet. */
-    private static final double NEWS = 1.1;
+    private static final double NEWS = 1.05;
 
     static boolean differ(double one, double other) {
         return Double.isFinite(one) != Double.isFinite(other) || Math.max(one, other) > NEWS * Math.min(one, other);

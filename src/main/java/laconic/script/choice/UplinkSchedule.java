@@ -36,8 +36,14 @@ final class UplinkSchedule {
     /** An uplink may always take so many seconds. A shorter burst would not show that the line has become faster. */
     private static final double SECONDS_MIN = 0.06;
 
-    /** A slow uplink that is full stays slow until the downlink is at most this many times as fast. So a close call does not flicker. */
+    /** A slow uplink stays slow until the downlink is at most this many times as fast. So a close call does not flicker. */
     private static final double RECOVERED = 1.5;
+
+    /**
+     * It has also recovered after rounds of so many seconds in which it was neither full nor below half the downlink. Its processor may
+     * then be the limit. A shaper's savings pass for such a rate only for a moment.
+     */
+    private static final double UNPROVEN_SECONDS = 10;
 
     private static final int NOBODY = -1;
 
@@ -51,6 +57,7 @@ final class UplinkSchedule {
     private double step = Double.NaN;
     private int steplessRounds;
     private boolean isSlow;
+    private double unprovenSeconds;
 
     /** The worker that the user knows to be slow. */
     private int told = NOBODY;
@@ -68,6 +75,9 @@ final class UplinkSchedule {
     void onRound(RoundSettings.Times times) {
         steplessRounds = times.steps() == 0 ? steplessRounds + 1 : 0;
         step = times.steps() == 0 ? step : times.trained() / times.steps();
+        boolean isUnproven = !links.isUplinkFull() && !MeasuredLinks.isSlow(links.uplink(), links.downlink());
+        double seconds = times.exchange() > times.trained() ? times.exchange() : times.trained();
+        unprovenSeconds = isSlow && isUnproven ? unprovenSeconds + seconds : 0;
     }
 
     /**
@@ -95,9 +105,7 @@ final class UplinkSchedule {
     private void follow(MeasuredLinks measured) {
         if (measured.uplink() > 0 && measured.downlink() > 0) {
             links = measured;
-            boolean staysSlow = links.isUplinkFull()
-                    ? RECOVERED * links.uplink() < links.downlink()
-                    : MeasuredLinks.isSlow(links.uplink(), links.downlink());
+            boolean staysSlow = RECOVERED * links.uplink() < links.downlink() && unprovenSeconds < UNPROVEN_SECONDS;
             isSlow = isSlow ? staysSlow : links.hasSlowUplink();
         }
     }

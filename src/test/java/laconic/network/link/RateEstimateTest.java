@@ -2,6 +2,9 @@ package laconic.network.link;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.ArrayList;
+import java.util.List;
+import laconic.network.link.Arrivals.Arrival;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -77,6 +80,26 @@ class RateEstimateTest {
             line.stall(5000);
             assertFull(line.rounds(7, 20_000, 200));
         }
+    }
+
+    /** Chunks of 16000 bytes arrive every 160 ms, which is 800 kbit/s. The fourth has nearly arrived when a note overtakes it. */
+    @Test
+    void aNoteThatOvertakesAChunkDoesNotHideIt() {
+        List<RateSample> samples = new ArrayList<>();
+        Deliveries deliveries = new Deliveries(moment -> 0, samples::add);
+        deliveries.onWrite(100, -1000).onEncrypted(-1000);
+        deliveries.onWrite(64_000, 0).onEncrypted(0);
+        deliveries.onWrite(100, 600).onEncrypted(600);
+        List<Arrival> arrivals = List.of(
+                new Arrival(100, -1000, 0),
+                new Arrival(32_100, 320, 0),
+                new Arrival(48_100, 470, 0),
+                new Arrival(48_200, 600, 0),
+                new Arrival(64_200, 640, 0));
+
+        deliveries.onAcknowledgement(1000, arrivals, 1000);
+
+        assertThat(samples.getLast().least()).isBetween(760e3, 800e3);
     }
 
     /** The machine sends for a tenth of a second at the rate that it believes in. */

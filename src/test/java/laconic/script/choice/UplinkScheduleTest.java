@@ -36,12 +36,23 @@ class UplinkScheduleTest {
         assertThat(turnsAt(10, true)).isEqualTo(15);
         assertThat(turnsAt(Double.NaN, false)).as("an outage").isEqualTo(15);
         assertThat(turnsAt(25, false)).isEqualTo(6);
-        assertThat(turnsAt(55, false)).isEqualTo(1);
+        assertThat(turnsAt(70, false)).isEqualTo(1);
         assertThat(turnsAt(10, true)).isEqualTo(15);
 
         assertThat(told).hasSize(3);
-        assertThat(told.get(1)).startsWith("The uplink of worker 1 is no longer slow: it carries at least 55.0 Mbit/s.");
+        assertThat(told.get(1)).startsWith("The uplink of worker 1 is no longer slow: it carries at least 70.0 Mbit/s.");
         assertThat(told.get(2)).isEqualTo(told.get(0)).startsWith("Worker 1 has a slow uplink");
+    }
+
+    /** A round takes a second. */
+    @Test
+    void aLowerBoundOfHalfTheDownlinkEndsTheVerdictOnlyIfItLasts() {
+        turnsAt(10, true);
+        for (int k = 0; k < 10; k++) {
+            assertThat(turnsAt(55, false)).isEqualTo(3);
+        }
+
+        assertThat(turnsAt(55, false)).isEqualTo(1);
     }
 
     @Test
