@@ -104,7 +104,7 @@ enum Mutant {
                     "replica/Replica.java",
                     "int k = (int) (version - replay.from())",
                     "int k = (int) Math.max(0, version - replay.from())"),
-            new Change("node/server/ReplicaSync.java", " || end.version() != offer.version()", "")) {
+            new Change("node/server/ReplicaSync.java", " || end.version() > offer.version()", "")) {
         @Override
         String equivalent() {
             return "no gap follows from messages, and the digest of the same downlink shows one that a defect leaves";
