@@ -91,9 +91,9 @@ class CalibrationTest {
         assertThat(linkShareAfter(12)).isBetween(0.7, 1.0);
     }
 
-    /** A token bucket lets small messages pass faster than the link's rate, so larger ones always look promising. */
+    /** A token bucket lets small messages pass faster than the link's rate, so larger ones always look promising. A ninth just fits a step. */
     @Test
-    void aTrialThatFailsIsRepeatedEverMoreRarely() {
+    void aLinkThatLetsBurstsPassGetsItsBestSizeAndFewFurtherTries() {
         run.burst = 8e6;
         run.rate = 30e6;
         AutomaticChoice usual = run.train(600);
@@ -104,7 +104,8 @@ class CalibrationTest {
             last = now;
         }
 
-        assertThat(trials).isBetween(1, 5);
+        assertThat(usual).isEqualTo(new AutomaticChoice(1, 9, 1));
+        assertThat(trials).isLessThanOrEqualTo(5);
     }
 
     @Test

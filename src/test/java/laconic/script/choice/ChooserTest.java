@@ -164,7 +164,6 @@ class ChooserTest {
         }
         for (double[] each : ratios) {
             Arrays.sort(each);
-            System.out.printf("RATIO %.2f %.2f %.2f%n", each[SHAPES / 2], each[SHAPES * 9 / 10], each[SHAPES - 1]);
             assertThat(each[SHAPES / 2]).isLessThan(1.1);
             assertThat(each[SHAPES * 9 / 10]).isLessThan(1.4);
             assertThat(each[SHAPES - 1]).isLessThan(2.5);
