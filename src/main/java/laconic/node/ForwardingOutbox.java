@@ -50,4 +50,9 @@ public abstract class ForwardingOutbox implements Outbox {
     public long wireBytes() {
         return host().wireBytes();
     }
+
+    @Override
+    public Effort takeEffort() {
+        return host().takeEffort();
+    }
 }

@@ -38,4 +38,9 @@ public interface Outbox {
 
     /** Bytes that this node's transport has sent and received so far; -1 where there is no transport. */
     long wireBytes();
+
+    /** This node's effort since the last call. A host in virtual time measures none. */
+    default Effort takeEffort() {
+        return Effort.NONE;
+    }
 }

@@ -22,6 +22,7 @@ import laconic.compress.coding.SavedState;
 import laconic.network.frame.FrameCodec;
 import laconic.network.tls.RateLimiter;
 import laconic.node.Durable;
+import laconic.node.Effort;
 import laconic.node.Message;
 import laconic.node.Node;
 import laconic.node.NodeFuture;
@@ -146,6 +147,7 @@ public final class NodeActor extends AbstractBehavior<Commands.Node> implements 
     private final Router router;
     private final RateLimiter joins;
     private final StepTimer timer;
+    private final EffortMeter effort;
     private final FaultInjector injector;
     private final List<Runnable> held = new ArrayList<>();
     /** Messages that arrived before {@link Begin}. The keys to check them are not known until the run begins. */
@@ -162,6 +164,7 @@ public final class NodeActor extends AbstractBehavior<Commands.Node> implements 
         router = hosting.router();
         joins = new RateLimiter(JOINS_MIN + 2.0 * hosting.hub(), JOINS_MIN + hosting.hub());
         timer = hosting.timer();
+        effort = new EffortMeter(router.meter);
         injector = hosting.injector();
         began = System.nanoTime() - hosting.keeper().nanos();
     }
@@ -202,10 +205,10 @@ public final class NodeActor extends AbstractBehavior<Commands.Node> implements 
         }
         try {
             if (timer == null) {
-                step.run();
+                effort.run(step);
             } else {
                 timer.beginEvent();
-                step.run();
+                effort.run(step);
                 timer.endEvent();
             }
             return this;
@@ -450,5 +453,10 @@ public final class NodeActor extends AbstractBehavior<Commands.Node> implements 
     @Override
     public long wireBytes() {
         return router.meter.wireBytes();
+    }
+
+    @Override
+    public Effort takeEffort() {
+        return effort.take();
     }
 }

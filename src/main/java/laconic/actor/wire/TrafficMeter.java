@@ -18,6 +18,8 @@ public final class TrafficMeter {
     private final NodeMetrics metrics;
     private final FramePhases phases;
     private final AtomicLong wireBytes;
+    private final AtomicLong sentBytes = new AtomicLong();
+    private final AtomicLong receivedBytes = new AtomicLong();
 
     /**
      * @param metrics null if all nodes are in one JVM
@@ -56,10 +58,12 @@ public final class TrafficMeter {
     }
 
     void sent(Traffic.Transport transport, int bytes) {
+        sentBytes.addAndGet(bytes);
         metrics.sent(transport, bytes);
     }
 
     public void received(int bytes) {
+        receivedBytes.addAndGet(bytes);
         if (metrics != null) {
             metrics.received(bytes);
         }
@@ -82,5 +86,14 @@ public final class TrafficMeter {
 
     public long wireBytes() {
         return wireBytes.get();
+    }
+
+    /** What this node has sent to other members since the last call. */
+    public long takeSentBytes() {
+        return sentBytes.getAndSet(0);
+    }
+
+    public long takeReceivedBytes() {
+        return receivedBytes.getAndSet(0);
     }
 }

@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 import laconic.network.link.LinkMeter;
 import laconic.network.link.LinkMeter.Rate;
 import laconic.node.event.MeasuredLinks;
+import laconic.node.event.MeasuredLinks.Capacity;
 
 /** The server endpoint's table of the rates that the endpoints have {@linkplain RateReporter reported}, in bits a second. */
 final class LinkRates {
@@ -122,6 +123,14 @@ final class LinkRates {
                 .reduce(fastest, Math::min);
     }
 
+    synchronized Capacity capacity(String endpoint) {
+        return rate(endpoint) > 0 ? new Capacity(most(uplink(endpoint)), most(downlink(endpoint))) : Capacity.UNKNOWN;
+    }
+
+    private static double most(Rate rate) {
+        return rate.isFull() ? rate.bitsPerSecond() : Double.POSITIVE_INFINITY;
+    }
+
     private Rate uplink(String endpoint) {
         return sum(uplinks, endpoint);
     }
@@ -199,23 +208,28 @@ final class LinkRates {
                 || RateReport.differ(links.slowest(), told.slowest())
                 || RateReport.differ(links.downlink(), told.downlink())
                 || RateReport.differ(links.uplink(), told.uplink())
+                || RateReport.differ(links.own().up(), told.own().up())
+                || RateReport.differ(links.own().down(), told.own().down())
                 || RateReport.differ(links.roundTrip(), told.roundTrip());
     }
 
     static byte[] bytes(MeasuredLinks links) {
-        return ByteBuffer.allocate(4 * Double.BYTES + 2)
+        return ByteBuffer.allocate(6 * Double.BYTES + 2)
                 .putDouble(links.slowest())
                 .putDouble(links.downlink())
                 .putDouble(links.uplink())
                 .putDouble(links.roundTrip())
                 .put((byte) (links.isSlowestFull() ? 1 : 0))
                 .put((byte) (links.isUplinkFull() ? 1 : 0))
+                .putDouble(links.own().up())
+                .putDouble(links.own().down())
                 .array();
     }
 
     static MeasuredLinks read(byte[] bytes) {
         ByteBuffer in = ByteBuffer.wrap(bytes);
         return new MeasuredLinks(
-                in.getDouble(), in.getDouble(), in.getDouble(), in.getDouble(), in.get() != 0, in.get() != 0);
+                in.getDouble(), in.getDouble(), in.getDouble(), in.getDouble(), in.get() != 0, in.get() != 0)
+                .with(new Capacity(in.getDouble(), in.getDouble()));
     }
 }

@@ -445,7 +445,9 @@ public final class ServerEndpoint extends Endpoint {
                 .max()
                 .orElse(Double.POSITIVE_INFINITY);
         Set<String> joined = linksToOthers().stream().map(Link::peer).collect(Collectors.toSet());
-        return onlyRelays ? rates.relayed(endpoint, joined, roundTrip) : rates.of(endpoint, name(), joined, roundTrip);
+        MeasuredLinks links =
+                onlyRelays ? rates.relayed(endpoint, joined, roundTrip) : rates.of(endpoint, name(), joined, roundTrip);
+        return links.with(rates.capacity(endpoint));
     }
 
     /**

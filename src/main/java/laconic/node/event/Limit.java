@@ -1,9 +1,9 @@
 package laconic.node.event;
 
 /**
- * What keeps the turn of a run with automatic settings from being shorter.
+ * What keeps a run with automatic settings from training faster, or its turn from being shorter.
  *
  * @param cause a word for programs, as {@code summary.json} has it
- * @param text one sentence, with a remedy
+ * @param text the limit, the figures that show it, and a remedy
  */
 public record Limit(String cause, String text) implements RunEvent.News {}

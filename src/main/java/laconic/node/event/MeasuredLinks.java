@@ -10,9 +10,21 @@ package laconic.node.event;
  * @param roundTrip the seconds of the longest one to the first machine; infinite if unknown
  * @param isSlowestFull false if {@code slowest} is only a lower bound
  * @param isUplinkFull false if {@code uplink} is only a lower bound
+ * @param own this machine's link, also on the first machine
  */
 public record MeasuredLinks(
-        double slowest, double downlink, double uplink, double roundTrip, boolean isSlowestFull, boolean isUplinkFull) {
+        double slowest,
+        double downlink,
+        double uplink,
+        double roundTrip,
+        boolean isSlowestFull,
+        boolean isUplinkFull,
+        Capacity own) {
+
+    /** The most that a machine's link carries in each direction; infinite while the rate is only a lower bound. */
+    public record Capacity(double up, double down) {
+        public static final Capacity UNKNOWN = new Capacity(Double.NaN, Double.NaN);
+    }
 
     public static final MeasuredLinks UNKNOWN =
             new MeasuredLinks(Double.NaN, Double.NaN, Double.NaN, Double.POSITIVE_INFINITY);
@@ -23,6 +35,20 @@ public record MeasuredLinks(
     /** For links whose known rates are no mere bounds. */
     public MeasuredLinks(double slowest, double downlink, double uplink, double roundTrip) {
         this(slowest, downlink, uplink, roundTrip, slowest > 0, uplink > 0);
+    }
+
+    public MeasuredLinks(
+            double slowest,
+            double downlink,
+            double uplink,
+            double roundTrip,
+            boolean isSlowestFull,
+            boolean isUplinkFull) {
+        this(slowest, downlink, uplink, roundTrip, isSlowestFull, isUplinkFull, Capacity.UNKNOWN);
+    }
+
+    public MeasuredLinks with(Capacity capacity) {
+        return new MeasuredLinks(slowest, downlink, uplink, roundTrip, isSlowestFull, isUplinkFull, capacity);
     }
 
     /** Whether this machine's uplink would hold up the others. */

@@ -38,12 +38,10 @@ public final class Calibration {
 
     private final RoundRule rule;
     private final int rank;
-    private final CostEstimate.Traffic traffic;
     private final SliceLayout slices;
     private final Map<Integer, RecentTimes> recent = new TreeMap<>();
     private final Search chooser;
     private Decision decision;
-    private ChosenRound chosenRound;
     /** The first round that a measurement may include: since then the settings have been the same, and the workers have not met. */
     private long steadyFrom;
     /** The first round that no measurement has included. */
@@ -59,7 +57,7 @@ public final class Calibration {
         int sliceLength = slices.widest(dimension);
         // An only host's answers have their own direction, and its last part's answer follows all uplinks. Several hosts send both.
         double uplinks = sliceLength * (1 + factors.assumedBitsPerEntry());
-        traffic = new CostEstimate.Traffic(
+        CostEstimate.Traffic traffic = new CostEstimate.Traffic(
                 uplinks + sliceLength / (hasOneHost() ? (double) slices.parts() : 1),
                 uplinks + (hasOneHost() ? 0 : sliceLength),
                 rule instanceof ServerRule ? slices.parts() : 0);
@@ -84,11 +82,15 @@ public final class Calibration {
         return !(rule instanceof GossipRule) && slices.count() == slices.parts();
     }
 
-    /** The newest one, once. Null in gossip, and if all rounds since the last call were of a search or a meeting. */
-    public ChosenRound takeChosenRound() {
-        ChosenRound taken = chosenRound;
-        chosenRound = null;
-        return taken;
+    /** False during a search, and in gossip. */
+    public boolean hasChosenForServer() {
+        return rule instanceof ServerRule && chooser.hasChosen();
+    }
+
+    /** The share of a round's answers that a link carries while no uplink can travel: the last part of an only host. */
+    public double seriesShare() {
+        boolean isHidden = decision.choice.overlaps() && slices.parts() > 1;
+        return hasOneHost() && !isHidden ? 1.0 / slices.parts() : 0;
     }
 
     /** Returns a choice that the user has not been told; else null. */
@@ -130,11 +132,6 @@ public final class Calibration {
         AutomaticChoice present = decision.choice;
         long from = Math.max(steadyFrom, end - RecentTimes.ROUNDS);
         Measurement measured = RecentTimes.combine(present, recent, from, end, onlyHost, ownPace);
-        boolean isTypical = chooser.hasChosen() && !measured.meeting() && !Double.isNaN(measured.exchangeShare());
-        if (isTypical && rule instanceof ServerRule) {
-            double bitsPerLoad = present.overlaps() ? traffic.oneWay() : traffic.inSeries();
-            chosenRound = new ChosenRound(measured, bitsPerLoad * present.load(), onlyHost);
-        }
         AutomaticChoice next = Double.isNaN(measured.exchange()) ? present : chooser.next(measured, seconds);
         if (next.equals(present)) {
             decide(end, next);

@@ -32,7 +32,7 @@ public record RoundCosts(
     public static final double SKEW_STEPS = 0.5;
 
     /** The share of its training time that a loop may spend on copying and merging. */
-    static final double PAUSE_SHARE = 0.1;
+    public static final double PAUSE_SHARE = 0.1;
 
     /** The spread of a quiet link. */
     static final double SPREAD_MIN = 0.08;

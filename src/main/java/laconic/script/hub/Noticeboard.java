@@ -107,6 +107,7 @@ final class Noticeboard {
             meter.add(worker, note.meter());
             waits.add(worker, note.meter().spent());
             gpus.put(worker, note.meter().gpus());
+            limit.hear(worker, note.status().name(), note.meter());
         }
         if (note.logged() != null) {
             logged.merge(worker, note.logged(), Logged::plus);
@@ -115,7 +116,7 @@ final class Noticeboard {
             reportLogged(nanos);
         }
         if (note.timings() != null && calibration != null) {
-            limit.hear(worker, note.status().name(), note.timings().links());
+            limit.hear(worker, note.timings().links());
             Optional.ofNullable(calibration.onTimings(worker, note.timings(), deals(), nanos))
                     .ifPresent(events);
         }
@@ -211,7 +212,7 @@ final class Noticeboard {
         if (calibration != null && calibration.choosesCompression() && calibration.decision() != null) {
             int bits = calibration.decision().choice().bits();
             progress.lines().forEach(line -> line.set(LoopProgress.Field.ENTRY_BITS, bits));
-            limit.onReport(progress, calibration.takeChosenRound());
+            limit.onReport(calibration.hasChosenForServer(), calibration.seriesShare(), deals());
         }
         mixing.onReport(progress, meter.turns());
         losses.onReport(progress);

@@ -2,6 +2,7 @@ package laconic.script.message;
 
 import java.util.List;
 import java.util.Map;
+import laconic.node.Effort;
 import laconic.node.event.Gpus;
 import laconic.node.event.Logged;
 import laconic.node.event.Tally;
@@ -56,5 +57,5 @@ public record Note(
     }
 
     /** The measurements since the last ones. {@code roundTrip} is the seconds of the last note; NaN for none. */
-    public record Meter(TimeSpent spent, LinkClock.Reading link, double roundTrip, List<Gpus.Gpu> gpus) {}
+    public record Meter(TimeSpent spent, Effort effort, LinkClock.Reading link, double roundTrip, List<Gpus.Gpu> gpus) {}
 }

@@ -30,7 +30,9 @@ public record TimeSpent(long rounds, double train, double waiting, double exchan
         LOSS_SUM,
         LOSS_STEPS,
         /** The seconds in which the loop has waited for a slower worker. */
-        HELD;
+        HELD,
+        /** The seconds in which the loop has paused to copy and to merge. */
+        COPIED;
 
         public boolean isPosition() {
             return compareTo(VALIDATION_LOSS) <= 0;

@@ -294,7 +294,7 @@ public final class LoopNode extends NodeWrapper {
         boolean mayEnd = isLast || !told.equals(before) || loop.isLeaving();
         isMeterDue |= isLast || !told.equals(before);
         Note.Meter meter = measures && isMeterDue
-                ? new Note.Meter(loop.takeTimeSpent(), link.take(arrivedRound), roundTrip, loop.gpus())
+                ? new Note.Meter(loop.takeTimeSpent(), takeEffort(), link.take(arrivedRound), roundTrip, loop.gpus())
                 : null;
         isMeterDue = false;
         Note note = new Note(

@@ -6,6 +6,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import laconic.network.link.LinkMeter.Rate;
 import laconic.node.event.MeasuredLinks;
+import laconic.node.event.MeasuredLinks.Capacity;
 import org.junit.jupiter.api.Test;
 
 /** Tests which link sets the turn, and which uplink counts as slow. */
@@ -51,6 +52,21 @@ class LinkRatesTest {
         rates.onReport("busy", "first", new Rate(1, false));
 
         assertThat(of("busy", "busy")).isEqualTo(new MeasuredLinks(90, 95, 90, 0.02, true, true));
+    }
+
+    @Test
+    void aMachinesCapacityIsTheSumOfItsFullLinks() {
+        link("office", 15, 20);
+        link("home", 2, 50);
+        rates.onReport("busy", "first", new Rate(1, false));
+        rates.onReport("first", "busy", new Rate(5, true));
+        MeasuredLinks first = MeasuredLinks.UNKNOWN.with(rates.capacity("first"));
+
+        assertThat(LinkRates.read(LinkRates.bytes(first)).own()).isEqualTo(new Capacity(75, 18));
+        assertThat(LinkRates.isNews(first, MeasuredLinks.UNKNOWN)).isTrue();
+        assertThat(LinkRates.isNews(first, first)).isFalse();
+        assertThat(rates.capacity("busy")).isEqualTo(new Capacity(Double.POSITIVE_INFINITY, 5));
+        assertThat(rates.capacity("absent")).isEqualTo(Capacity.UNKNOWN);
     }
 
     @Test

@@ -428,13 +428,12 @@ class CalibrationTest {
     }
 
     @Test
-    void aRoundOfTheChosenSettingsIsGivenOnce() {
+    void theHubSaysWhenItsSearchIsOver() {
         run.train(0.3);
-        assertThat(run.hub.takeChosenRound()).isNull();
+        assertThat(run.hub.hasChosenForServer()).isFalse();
 
-        AutomaticChoice choice = run.train(120);
+        run.train(120);
 
-        assertThat(run.hub.takeChosenRound().bits()).isEqualTo(TwoMachines.PARAMETERS * choice.load());
-        assertThat(run.hub.takeChosenRound()).isNull();
+        assertThat(run.hub.hasChosenForServer()).isTrue();
     }
 }

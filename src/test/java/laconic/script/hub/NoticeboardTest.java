@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
+import laconic.node.Effort;
 import laconic.node.event.Gpus;
 import laconic.node.event.RunEvent;
 import laconic.node.gossip.Spread;
@@ -37,7 +38,7 @@ class NoticeboardTest {
 
     private void hear(int worker, List<Gpus.Gpu> gpus) {
         LinkClock.Reading link = new LinkClock.Reading(1, Map.of(), LinkClock.Bits.NONE);
-        Note.Meter meter = new Note.Meter(new TimeSpent(1, 1, 1, 1, Map.of()), link, 0, gpus);
+        Note.Meter meter = new Note.Meter(new TimeSpent(1, 1, 1, 1, Map.of()), Effort.NONE, link, 0, gpus);
         board.answer(worker, new Note(Note.Status.NONE, Map.of(), null, meter, null), 0);
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import laconic.node.Effort;
 import laconic.node.Message;
 import laconic.node.Row;
 import laconic.node.SliceMessage;
@@ -44,6 +45,7 @@ class TimeMeterTest {
                         worker,
                         new Note.Meter(
                                 spent[worker].plus(TimeSpent.of(Figure.HELD, held[worker])),
+                                Effort.NONE,
                                 link,
                                 roundTrip,
                                 List.of()));
