@@ -19,8 +19,15 @@ public final class LinkMeter {
     /**
      * @param bitsPerSecond 0 if unknown
      * @param isFull false for a lower bound
+     * @param usual as {@link RateEstimate#usual}
      */
-    public record Rate(double bitsPerSecond, boolean isFull) {}
+    public record Rate(double bitsPerSecond, boolean isFull, double usual) {
+
+        /** For a link with a line of its own. */
+        public Rate(double bitsPerSecond, boolean isFull) {
+            this(bitsPerSecond, isFull, bitsPerSecond);
+        }
+    }
 
     public static final Logger LOG = LoggerFactory.getLogger("laconic.links");
 
@@ -112,7 +119,7 @@ public final class LinkMeter {
             estimate.onSample(sample);
         }
         choice.onSample(sample, estimate.rate(), deliveries.roundTrip(), Lateness.now());
-        rate = new Rate(estimate.rate(), estimate.isFull());
+        rate = new Rate(estimate.rate(), estimate.isFull(), estimate.usual());
         isVerySlow = estimate.rate() < RECOVERED && (isVerySlow || estimate.isFull() && estimate.rate() < VERY_SLOW);
     }
 }

@@ -39,6 +39,9 @@ final class RateEstimate {
     /** The upper bound from the last time that the link was full; 0 if it never was. */
     private double limit;
 
+    /** The time-weighted mean of the full samples' rates. */
+    private double usual = Double.POSITIVE_INFINITY;
+
     void onSample(RateSample sample) {
         full.removeIf(each -> sample.least() > CONTRADICTS * each.most());
         if (sample.bytes() >= RateSample.BYTES_MIN && sample.least() > rate) {
@@ -59,6 +62,9 @@ final class RateEstimate {
     }
 
     private void onFull(RateSample sample) {
+        double seen = Math.min(sample.most(), rate);
+        double weight = Math.min(1, sample.millis() / FULL_MILLIS);
+        usual = Double.isFinite(usual) ? usual + weight * (seen - usual) : seen;
         full.add(sample);
         double millis = full.stream().mapToDouble(RateSample::millis).sum();
         while (full.size() > SAMPLES && millis - full.peek().millis() >= FULL_MILLIS) {
@@ -77,6 +83,11 @@ final class RateEstimate {
     /** In bits a second; 0 before the first sample. */
     double rate() {
         return rate;
+    }
+
+    /** What the link has lately carried while bytes queued. That is less than the rate if the link mostly shares its line with others. */
+    double usual() {
+        return Math.min(usual, rate);
     }
 
     /** False while the rate is only a lower bound. */

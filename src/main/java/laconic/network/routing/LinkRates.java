@@ -19,17 +19,17 @@ final class LinkRates {
     private record Direction(String from, String to) {}
 
     /** The links of one endpoint together. */
-    private record Sum(double all, double ofFull) {
+    private record Sum(double all, double ofFull, double usual) {
 
-        static final Sum NONE = new Sum(0, 0);
+        static final Sum NONE = new Sum(0, 0, 0);
 
         Sum plus(Sum other) {
-            return new Sum(all + other.all, ofFull + other.ofFull);
+            return new Sum(all + other.all, ofFull + other.ofFull, usual + other.usual);
         }
 
         /** An idle link stays a lower bound for ever, so most of the rate decides. */
         Rate rate() {
-            return new Rate(all, 2 * ofFull > all);
+            return new Rate(all, 2 * ofFull > all, usual);
         }
     }
 
@@ -96,7 +96,7 @@ final class LinkRates {
             uplinks.clear();
             downlinks.clear();
             reported.forEach((direction, rate) -> {
-                Sum one = new Sum(rate.bitsPerSecond(), rate.isFull() ? rate.bitsPerSecond() : 0);
+                Sum one = new Sum(rate.bitsPerSecond(), rate.isFull() ? rate.bitsPerSecond() : 0, rate.usual());
                 uplinks.merge(direction.from, one, Sum::plus);
                 downlinks.merge(direction.to, one, Sum::plus);
             });
@@ -123,12 +123,13 @@ final class LinkRates {
                 .reduce(fastest, Math::min);
     }
 
+    /** Links that share a line each reach its whole rate now and then. So only their usual rates add up to that line's. */
     synchronized Capacity capacity(String endpoint) {
         return rate(endpoint) > 0 ? new Capacity(most(uplink(endpoint)), most(downlink(endpoint))) : Capacity.UNKNOWN;
     }
 
     private static double most(Rate rate) {
-        return rate.isFull() ? rate.bitsPerSecond() : Double.POSITIVE_INFINITY;
+        return rate.isFull() ? rate.usual() : Double.POSITIVE_INFINITY;
     }
 
     private Rate uplink(String endpoint) {

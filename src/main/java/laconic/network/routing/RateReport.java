@@ -20,7 +20,10 @@ record RateReport(Map<String, Rate> byReceiver) {
 
     /** @param told null for nothing */
     static boolean isNews(Rate rate, Rate told) {
-        return told == null || rate.isFull() != told.isFull() || differ(rate.bitsPerSecond(), told.bitsPerSecond());
+        return told == null
+                || rate.isFull() != told.isFull()
+                || differ(rate.bitsPerSecond(), told.bitsPerSecond())
+                || differ(rate.usual(), told.usual());
     }
 
     byte[] bytes() {
@@ -29,6 +32,7 @@ record RateReport(Map<String, Rate> byReceiver) {
                 out.writeUTF(each.getKey());
                 out.writeFloat((float) each.getValue().bitsPerSecond());
                 out.writeBoolean(each.getValue().isFull());
+                out.writeFloat((float) each.getValue().usual());
             }
         });
     }
@@ -37,7 +41,7 @@ record RateReport(Map<String, Rate> byReceiver) {
         DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes));
         Map<String, Rate> rates = new TreeMap<>();
         while (in.available() > 0) {
-            rates.put(in.readUTF(), new Rate(in.readFloat(), in.readBoolean()));
+            rates.put(in.readUTF(), new Rate(in.readFloat(), in.readBoolean(), in.readFloat()));
         }
         return new RateReport(rates);
     }

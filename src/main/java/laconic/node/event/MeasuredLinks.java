@@ -21,7 +21,7 @@ public record MeasuredLinks(
         boolean isUplinkFull,
         Capacity own) {
 
-    /** The most that a machine's link carries in each direction; infinite while the rate is only a lower bound. */
+    /** What a machine's link carries in each direction while it is full; infinite while the rate is only a lower bound. */
     public record Capacity(double up, double down) {
         public static final Capacity UNKNOWN = new Capacity(Double.NaN, Double.NaN);
     }

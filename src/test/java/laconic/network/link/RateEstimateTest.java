@@ -133,4 +133,16 @@ class RateEstimateTest {
             assertThat(line.estimate.rate()).isBetween(2.7e5, 9e5);
         }
     }
+
+    @Test
+    void aLinkThatMostlySharesItsLineUsuallyHasItsShare() {
+        RateEstimate shared = new RateEstimate();
+        for (int k = 0; k < 20; k++) {
+            double rate = k % 4 == 0 ? 4e6 : 2e6;
+            shared.onSample(new RateSample(125_000, 1000L * k, 1e9 / rate, rate, rate, true));
+        }
+
+        assertThat(shared.rate()).isEqualTo(4e6);
+        assertThat(shared.usual()).isBetween(2e6, 2.3e6);
+    }
 }

@@ -70,6 +70,16 @@ class LinkRatesTest {
     }
 
     @Test
+    void linksThatShareALineHaveItsCapacityTogether() {
+        link("office", 4, 4);
+        link("home", 4, 4);
+        rates.onReport("first", "office", new Rate(4, true, 2));
+        rates.onReport("first", "home", new Rate(4, true, 2));
+
+        assertThat(rates.capacity("first").up()).isEqualTo(4);
+    }
+
+    @Test
     void onlyAFullLinkGetsASmallerSlice() {
         link("office", 90, 95);
         link("home", 4, 50);
