@@ -1,9 +1,6 @@
 package laconic.node.gossip;
 
 import java.util.Arrays;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.IntConsumer;
-import java.util.stream.IntStream;
 import laconic.compress.coding.BitReader;
 import laconic.compress.coding.DecodeException;
 import laconic.compress.coding.Sink;
@@ -68,14 +65,10 @@ record Lattice(double[] values, float[] steps) {
         return (long) Math.rint(value / step);
     }
 
-    private static void eachPiece(int pieces, IntConsumer work) {
-        ParallelPasses.each(pieces, 1, (from, to) -> IntStream.range(from, to).forEach(work));
-    }
-
     /** The values may have been rounded to float32 meanwhile. */
     void encode(double[] reference, Sink out) {
         Sink[] pieces = new Sink[Math.ceilDiv(steps.length, PIECE)];
-        eachPiece(pieces.length, piece -> pieces[piece] = encodePiece(piece, reference));
+        ParallelPasses.eachPart(pieces.length, values.length, piece -> pieces[piece] = encodePiece(piece, reference));
         for (Sink piece : pieces) {
             out.varint(piece.position());
             out.append(piece);
@@ -128,17 +121,7 @@ record Lattice(double[] values, float[] steps) {
             pieces[piece] = source.here();
             source.position(source.position() + length);
         }
-        AtomicReference<DecodeException> error = new AtomicReference<>();
-        eachPiece(pieces.length, piece -> {
-            try {
-                lattice.decodePiece(piece, pieces[piece]);
-            } catch (DecodeException e) {
-                error.set(e);
-            }
-        });
-        if (error.get() != null) {
-            throw error.get();
-        }
+        ParallelPasses.eachPart(pieces.length, values.length, piece -> lattice.decodePiece(piece, pieces[piece]));
         return lattice;
     }
 

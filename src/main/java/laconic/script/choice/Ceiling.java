@@ -20,7 +20,7 @@ final class Ceiling {
     private long measurements;
     private long grownAt = -FAILED_WITHIN - 1;
     private long endsAt;
-    private int wait = WAIT;
+    private int holding = WAIT;
     private double load = Double.POSITIVE_INFINITY;
     /** The first measurement of the present choice. */
     private Measurement first;
@@ -31,7 +31,7 @@ final class Ceiling {
         first = first == null || !first.choice().equals(now.choice()) ? now : first;
         if (isHidden || now.exchange() < QUICKER * first.exchange()) {
             endsAt = 0;
-            wait = WAIT;
+            holding = WAIT;
         }
     }
 
@@ -40,8 +40,8 @@ final class Ceiling {
             grownAt = measurements;
         } else if (to.load() < from.load() && measurements <= grownAt + FAILED_WITHIN) {
             load = Math.sqrt(from.load() * to.load());
-            endsAt = measurements + wait;
-            wait = Math.min(WAIT_MAX, 2 * wait);
+            endsAt = measurements + holding;
+            holding = Math.min(WAIT_MAX, 2 * holding);
         }
     }
 
