@@ -11,6 +11,9 @@ public final class EvaluateConfig {
 
     private static final long REGULAR_IF_AUTOMATIC = 500;
 
+    /** A pause empties the link, and would spoil the first measurements of the automatic settings. */
+    private static final long GAP_IF_AUTOMATIC = 16;
+
     private EvaluateConfig() {}
 
     static Cadence of(Settings experiment) {
@@ -20,11 +23,12 @@ public final class EvaluateConfig {
         }
         Settings keep = experiment.get(ExperimentKeys.KEEP);
         Settings stop = experiment.get(ExperimentKeys.STOP);
-        long usual = LocalConfig.isAutomatic(experiment) ? REGULAR_IF_AUTOMATIC : REGULAR;
+        boolean isAutomatic = LocalConfig.isAutomatic(experiment);
+        long usual = isAutomatic ? REGULAR_IF_AUTOMATIC : REGULAR;
         long kept = keep == null ? usual : keep.getOr(KeepConfig.EVERY, usual); // Only an evaluated model can be kept.
         boolean decides = keep != null && (keep.get(KeepConfig.EVERY) != null || keep.get(KeepConfig.BEST) != null)
                 || Stream.of(StopConfig.GAP, StopConfig.METRIC).anyMatch(key -> stop.get(key) != null);
-        return new Cadence(kept % usual == 0 ? usual : kept, decides, Cadence.Curve.AFFORDABLE);
+        return new Cadence(kept % usual == 0 ? usual : kept, decides, Cadence.Curve.AFFORDABLE, isAutomatic ? GAP_IF_AUTOMATIC : 1);
     }
 
     /** With a number in place of {@code auto}. That was the default of a script's run up to release 88ec26c3, and stored runs have it. */

@@ -100,6 +100,11 @@ public record DoubleSqueeze(
     }
 
     @Override
+    public boolean isRepeatable() {
+        return !packsResidual;
+    }
+
+    @Override
     public WorkerHalf worker(int worker, WorkerEnds ends) {
         if (leavesResidual() && packsResidual) {
             Reader model = ends.down(downlink);

@@ -68,6 +68,11 @@ public final class RangedMethod implements ServerMethod {
     }
 
     @Override
+    public boolean isRepeatable() {
+        return first().isRepeatable();
+    }
+
+    @Override
     public boolean remembers() {
         return first().remembers();
     }

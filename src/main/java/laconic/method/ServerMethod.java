@@ -78,6 +78,11 @@ public non-sealed interface ServerMethod extends Method {
         return false;
     }
 
+    /** False if the model's last bits depend on the processors, so that no other run has the same model. */
+    default boolean isRepeatable() {
+        return true;
+    }
+
     /** The local steps that a worker takes in a round, on average, where the method takes any itself; otherwise 1. */
     default double localSteps() {
         return 1;

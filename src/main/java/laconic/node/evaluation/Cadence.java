@@ -6,8 +6,9 @@ package laconic.node.evaluation;
  *
  * @param every the rounds between two regular pauses, ≥ 1. Slices and peers pause there even without an evaluation, for checkpoints
  * @param isRegular whether each regular pause has an evaluation
+ * @param leastGap the fewest rounds between two of the curve's; a power of two
  */
-public record Cadence(long every, boolean isRegular, Curve curve) {
+public record Cadence(long every, boolean isRegular, Curve curve, long leastGap) {
 
     /** Which rounds of the curve have an evaluation. */
     public enum Curve {
@@ -21,12 +22,12 @@ public record Cadence(long every, boolean isRegular, Curve curve) {
     private static final int PER_DOUBLING = 5;
 
     public static Cadence every(long rounds) {
-        return new Cadence(rounds, true, Curve.NONE);
+        return new Cadence(rounds, true, Curve.NONE, 1);
     }
 
     /** For a slice's server, which cannot know at which pauses its hub evaluates. */
     public Cadence atEachPause() {
-        return new Cadence(every, true, curve == Curve.NONE ? Curve.NONE : Curve.ALL);
+        return new Cadence(every, true, curve == Curve.NONE ? Curve.NONE : Curve.ALL, leastGap);
     }
 
     /** Whether this round is evaluated at any cost. */
@@ -60,7 +61,7 @@ public record Cadence(long every, boolean isRegular, Curve curve) {
     }
 
     /** The distance between the curve's rounds around this one. */
-    private static long gap(long round) {
-        return Math.max(1, Long.highestOneBit(round / PER_DOUBLING));
+    private long gap(long round) {
+        return Math.max(leastGap, Long.highestOneBit(round / PER_DOUBLING));
     }
 }

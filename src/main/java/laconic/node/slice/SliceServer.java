@@ -4,6 +4,7 @@ import java.util.OptionalLong;
 import laconic.math.Ranges;
 import laconic.math.Span;
 import laconic.math.StateVector;
+import laconic.method.ServerMethod;
 import laconic.node.AdaptiveTimeout;
 import laconic.node.Durable;
 import laconic.node.ForwardingOutbox;
@@ -153,12 +154,28 @@ final class SliceServer extends ForwardingOutbox {
     private void sendPart(long round) {
         if (pendingPart == null || pendingPart.round() != round) {
             Ranges x = setup.sendsModel() ? Ranges.of(node.model().clone()) : node.ranges();
-            int offset = setup.slices().bounds()[slice];
-            OptionalLong digest = setup.sendsModel() ? OptionalLong.empty() : OptionalLong.of(x.digest(offset));
+            OptionalLong digest = setup.sendsModel() ? OptionalLong.empty() : OptionalLong.of(digest(x));
             pendingPart = new Message.Part(round, x, node.counts(this), digest);
             timeout.onRequest(nanos());
             repeat();
         }
+    }
+
+    /**
+     * A repeatable model has the same digest in any slices and ranges, which takes a pass over the whole slice. Any other model takes its
+     * replicas' digests, which the rounds keep up to date.
+     */
+    private long digest(Ranges x) {
+        ServerMethod method = setup.slices().methods().get(slice);
+        int offset = setup.slices().bounds()[slice];
+        if (method.isRepeatable()) {
+            return x.digest(offset);
+        }
+        long digest = offset;
+        for (int s = 0; s < method.streams().size(); s++) {
+            digest = Message.Downlink.digest(digest, node.shared(s, owner.self).digest());
+        }
+        return digest;
     }
 
     private void repeat() {
