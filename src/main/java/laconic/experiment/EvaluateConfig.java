@@ -28,7 +28,11 @@ public final class EvaluateConfig {
         long kept = keep == null ? usual : keep.getOr(KeepConfig.EVERY, usual); // Only an evaluated model can be kept.
         boolean decides = keep != null && (keep.get(KeepConfig.EVERY) != null || keep.get(KeepConfig.BEST) != null)
                 || Stream.of(StopConfig.GAP, StopConfig.METRIC).anyMatch(key -> stop.get(key) != null);
-        return new Cadence(kept % usual == 0 ? usual : kept, decides, Cadence.Curve.AFFORDABLE, isAutomatic ? GAP_IF_AUTOMATIC : 1);
+        return new Cadence(
+                kept % usual == 0 ? usual : kept,
+                decides,
+                Cadence.Curve.AFFORDABLE,
+                isAutomatic ? GAP_IF_AUTOMATIC : 1);
     }
 
     /** With a number in place of {@code auto}. That was the default of a script's run up to release 88ec26c3, and stored runs have it. */

@@ -17,7 +17,8 @@ public record Span(int from, int to) {
     /** The coordinates of any of these spans, in ascending spans that do not overlap. */
     public static List<Span> union(List<Span> spans) {
         List<Span> union = new ArrayList<>();
-        for (Span next : spans.stream().sorted(Comparator.comparingInt(Span::from)).toList()) {
+        for (Span next :
+                spans.stream().sorted(Comparator.comparingInt(Span::from)).toList()) {
             if (!union.isEmpty() && next.from < union.getLast().to) {
                 union.add(union.removeLast().hull(next));
             } else if (!next.isEmpty()) {

@@ -91,7 +91,8 @@ final class RangedWorker implements ServerMethod.WorkerHalf {
             offset += point.get(range.index).length();
         }
         gradient = oracle.gradient(Ranges.of(point));
-        ParallelPasses.eachPart(ranges.size(), areIndependent ? offset : 0, r -> ranges.get(r).step());
+        ParallelPasses.eachPart(
+                ranges.size(), areIndependent ? offset : 0, r -> ranges.get(r).step());
     }
 
     /** The worker's ends as the method of one range sees them. */

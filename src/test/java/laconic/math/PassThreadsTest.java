@@ -27,7 +27,8 @@ class PassThreadsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"1, 0, 1", "2, 0, 2", "64, 0, 32", "1, 1, 1", "2, 1, 1", "4, 1, 3", "8, 1, 6", "16, 1, 12", "64, 1, 32"})
+    @CsvSource({"1, 0, 1", "2, 0, 2", "64, 0, 32", "1, 1, 1", "2, 1, 1", "4, 1, 3", "8, 1, 6", "16, 1, 12", "64, 1, 32"
+    })
     void aScriptKeepsItsCores(int cores, int ofScript, int threads) {
         assertThat(PassThreads.countFor(cores, ofScript)).isEqualTo(threads);
     }

@@ -339,10 +339,7 @@ enum Mutant {
     DOWNLINK_APPLIED_BEFORE_THE_REPORT(
             Target.MAIN_JOB, "node/slice/SharedGradient.java", "== round && isPending()", "== round && false"),
     DOWNLINK_APPLIED_BEFORE_THE_OTHER_SLICES(
-            Target.MAIN_JOB,
-            "node/slice/SharedGradient.java",
-            "+ 1 && overlap.isOpen(rounds[slice])",
-            "+ 1 && false"),
+            Target.MAIN_JOB, "node/slice/SharedGradient.java", "+ 1 && overlap.isOpen(rounds[slice])", "+ 1 && false"),
     DOWNLINK_HELD_FOR_A_SLICE_THAT_HAS_PASSED(
             Target.MAIN_JOB, "node/slice/Overlap.java", "if (passed >= round) {", "if (false) {"),
     RELEASE_OF_A_SLICE_NOT_REPEATED(

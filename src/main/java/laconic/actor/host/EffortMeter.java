@@ -17,7 +17,10 @@ final class EffortMeter {
     private long coreNanos;
 
     EffortMeter(TrafficMeter traffic) {
-        this(traffic, System::nanoTime, () -> ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime());
+        this(
+                traffic,
+                System::nanoTime,
+                () -> ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime());
     }
 
     /** @param coreClock the processor time of the calling thread */

@@ -106,13 +106,14 @@ final class PeerMatrix {
             int origin = first + done;
             int some = Math.min(pieceRows, count - done);
             Span span = Span.all(some * columns).shifted(layer.offset() + origin * columns);
-            ParallelPasses.each(some, blockRows * Math.max(1, ParallelPasses.LENGTH / 2 / blockLength()), (from, to) -> {
-                progress.read(span.from() + from * columns, (to - from) * columns, piece, from * columns);
-                Arrays.fill(extra, from * columns, to * columns, 0);
-                for (int row = from; row < to; row += blockRows) {
-                    extend(round, origin + row, Math.min(blockRows, to - row), piece, extra, row * columns);
-                }
-            });
+            ParallelPasses.each(
+                    some, blockRows * Math.max(1, ParallelPasses.LENGTH / 2 / blockLength()), (from, to) -> {
+                        progress.read(span.from() + from * columns, (to - from) * columns, piece, from * columns);
+                        Arrays.fill(extra, from * columns, to * columns, 0);
+                        for (int row = from; row < to; row += blockRows) {
+                            extend(round, origin + row, Math.min(blockRows, to - row), piece, extra, row * columns);
+                        }
+                    });
             mover.move(span, piece, extra);
         }
     }

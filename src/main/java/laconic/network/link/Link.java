@@ -325,7 +325,9 @@ public final class Link {
     public void send(Packet packet, Consumer<Boolean> done) {
         boolean isLarge = packet.kind() == Packet.Kind.FILLER
                 || packet.kind() == Packet.Kind.FRAME && packet.content().length() > SMALL;
-        if (isLarge && (meter.isVerySlow() || isInterrupted()) && packet.content().length() <= COMPARED_MAX) {
+        if (isLarge
+                && (meter.isVerySlow() || isInterrupted())
+                && packet.content().length() <= COMPARED_MAX) {
             queueOnce(packet, done);
         } else if (isLarge) {
             large.send(packet, done);

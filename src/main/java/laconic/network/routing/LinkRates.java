@@ -115,8 +115,7 @@ final class LinkRates {
         if (rate(endpoint) == 0) {
             return 0;
         }
-        double fastest =
-                uplinks.keySet().stream().mapToDouble(this::rate).max().orElseThrow();
+        double fastest = uplinks.keySet().stream().mapToDouble(this::rate).max().orElseThrow();
         return Stream.of(uplink(endpoint), downlink(endpoint))
                 .filter(Rate::isFull)
                 .mapToDouble(Rate::bitsPerSecond)
@@ -156,7 +155,12 @@ final class LinkRates {
 
     private static MeasuredLinks links(Rate slowest, double downlink, Rate uplink, double roundTrip) {
         return new MeasuredLinks(
-                slowest.bitsPerSecond(), downlink, uplink.bitsPerSecond(), roundTrip, slowest.isFull(), uplink.isFull());
+                slowest.bitsPerSecond(),
+                downlink,
+                uplink.bitsPerSecond(),
+                roundTrip,
+                slowest.isFull(),
+                uplink.isFull());
     }
 
     private Common common(String first, Set<String> joined) {
@@ -230,7 +234,7 @@ final class LinkRates {
     static MeasuredLinks read(byte[] bytes) {
         ByteBuffer in = ByteBuffer.wrap(bytes);
         return new MeasuredLinks(
-                in.getDouble(), in.getDouble(), in.getDouble(), in.getDouble(), in.get() != 0, in.get() != 0)
+                        in.getDouble(), in.getDouble(), in.getDouble(), in.getDouble(), in.get() != 0, in.get() != 0)
                 .with(new Capacity(in.getDouble(), in.getDouble()));
     }
 }

@@ -440,10 +440,8 @@ public final class ServerEndpoint extends Endpoint {
     }
 
     private MeasuredLinks measuredLinks(String endpoint) {
-        double roundTrip = linksToOthers().stream()
-                .mapToDouble(Link::roundTrip)
-                .max()
-                .orElse(Double.POSITIVE_INFINITY);
+        double roundTrip =
+                linksToOthers().stream().mapToDouble(Link::roundTrip).max().orElse(Double.POSITIVE_INFINITY);
         Set<String> joined = linksToOthers().stream().map(Link::peer).collect(Collectors.toSet());
         MeasuredLinks links =
                 onlyRelays ? rates.relayed(endpoint, joined, roundTrip) : rates.of(endpoint, name(), joined, roundTrip);

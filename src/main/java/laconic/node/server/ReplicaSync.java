@@ -92,7 +92,10 @@ final class ReplicaSync {
                 return false;
             }
         } finally {
-            ParallelPasses.eachPart(offered.size(), postponedLength(offered), s -> offered.get(s).state().finishChange());
+            ParallelPasses.eachPart(
+                    offered.size(),
+                    postponedLength(offered),
+                    s -> offered.get(s).state().finishChange());
         }
         long digest = 0;
         for (Replica end : offered) {

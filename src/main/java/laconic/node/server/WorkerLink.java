@@ -436,7 +436,8 @@ final class WorkerLink {
 
     /** Decodes an uplink's increments, in stream order. */
     List<Payload> decode(Message.Uplink uplink) throws DecodeException {
-        Payload[] payloads = new Payload[Math.min(uplinks.size(), uplink.increments().size())];
+        Payload[] payloads =
+                new Payload[Math.min(uplinks.size(), uplink.increments().size())];
         // Checking a byte takes about as long as a pass takes for a coordinate.
         ParallelPasses.eachPart(payloads.length, uplink.payloadBits() / Byte.SIZE, k -> {
             payloads[k] = uplinks.get(k).decode(uplink.increments().get(k));

@@ -52,7 +52,10 @@ public record SliceSetup(
 
     /** Whether this round's uplinks may be those of an {@link Overlap}. An evaluation or the end after the round needs idle scripts. */
     boolean allowsEarlyUplinks(long round) {
-        return fetchesInPlace() && waitsForAll() && round + 1 < rounds && cadence.atEachPause().lastIncluded(round + 1) <= round;
+        return fetchesInPlace()
+                && waitsForAll()
+                && round + 1 < rounds
+                && cadence.atEachPause().lastIncluded(round + 1) <= round;
     }
 
     /** The size of a worker's replicas. */

@@ -440,7 +440,8 @@ public final class SlicedNode implements Node {
     boolean holds(int slice, long round) {
         return takesPart()
                 && (gradient.isBeforeGradient(slice, round)
-                        || gradient.isBeforeOthers(slice, round) && assignment.frozen().isEmpty());
+                        || gradient.isBeforeOthers(slice, round)
+                                && assignment.frozen().isEmpty());
     }
 
     private boolean takesPart() {

@@ -55,7 +55,8 @@ public final class Calibration {
         this.rule = rule;
         this.slices = slices;
         int sliceLength = slices.widest(dimension);
-        // An only host's answers have their own direction, and its last part's answer follows all uplinks. Several hosts send both.
+        // An only host's answers have their own direction, and its last part's answer follows all uplinks. Several
+        // hosts send both.
         double uplinks = sliceLength * (1 + factors.assumedBitsPerEntry());
         CostEstimate.Traffic traffic = new CostEstimate.Traffic(
                 uplinks + sliceLength / (hasOneHost() ? (double) slices.parts() : 1),

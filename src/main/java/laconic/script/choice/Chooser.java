@@ -133,7 +133,8 @@ final class Chooser implements Search {
         RoundCosts costs = estimate.costs();
         ceiling.onMeasurement(now, estimate.isGuess());
         AutomaticChoice best = AutomaticChoice.of(costs, sliceLength, loadMax(now), estimate.isGuess());
-        // The first estimates are of cold code. Many planned steps would keep the rounds long, and so delay the next measurement.
+        // The first estimates are of cold code. Many planned steps would keep the rounds long, and so delay the next
+        // measurement.
         best = hasChosen() || best.bits() > 1 ? best : costs.paced(best);
         if (meets) { // A meeting lasts a whole turn of the same fragments. So only the small messages are left behind.
             return FEWER_FRAGMENTS * best.fragments() <= present.fragments() ? best.withoutOverlap() : present;

@@ -47,7 +47,10 @@ record Advice(Cause cause, List<Integer> workers, String text) {
             return "worker " + workers.getFirst();
         }
         int listed = Math.min(count, NAMED_MAX) - 1;
-        return workers.stream().limit(listed).map(String::valueOf).collect(Collectors.joining(", ", "workers ", " and "))
+        return workers.stream()
+                        .limit(listed)
+                        .map(String::valueOf)
+                        .collect(Collectors.joining(", ", "workers ", " and "))
                 + (count > NAMED_MAX ? count - listed + " more" : workers.getLast());
     }
 

@@ -64,7 +64,8 @@ final class LimitWatch {
      * @param seriesShare as {@link laconic.script.choice.Calibration#seriesShare}
      */
     void onReport(boolean hasChosen, double seriesShare, boolean ownPace) {
-        if (hasChosen && workloads.values().stream().allMatch(each -> each.spent().rounds() < ROUNDS)) {
+        if (hasChosen
+                && workloads.values().stream().allMatch(each -> each.spent().rounds() < ROUNDS)) {
             return;
         }
         List<Workload> all = List.copyOf(workloads.values());

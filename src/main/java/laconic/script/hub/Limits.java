@@ -122,8 +122,9 @@ final class Limits {
     }
 
     private Advice ofPace() {
-        return ofSlowMachine("The others wait for %s of their time. With pace=\"own\" in laconic.sync or laconic.prepare, nobody waits."
-                .formatted(percent(mean(quick, Workload::heldShare))));
+        return ofSlowMachine(
+                "The others wait for %s of their time. With pace=\"own\" in laconic.sync or laconic.prepare, nobody waits."
+                        .formatted(percent(mean(quick, Workload::heldShare))));
     }
 
     private Advice ofLongSteps() {

@@ -71,7 +71,8 @@ final class LinkLoads {
 
     /** A machine with a slow uplink sends less, so no round waits for that uplink. */
     private static Link link(List<Workload> workers, MeasuredLinks rates) {
-        double up = rates.hasSlowUplink() ? Double.POSITIVE_INFINITY : rates.own().up();
+        double up =
+                rates.hasSlowUplink() ? Double.POSITIVE_INFINITY : rates.own().up();
         double down = rates.own().down();
         return new Link(
                 workers.getFirst().worker(),
@@ -101,8 +102,9 @@ final class LinkLoads {
     /** Call it only if the fullest link is the limit. */
     Advice advice() {
         double highest = load();
-        List<Link> full =
-                links.stream().filter(each -> Limits.WIDE_LEAD * load(each) > highest).toList();
+        List<Link> full = links.stream()
+                .filter(each -> Limits.WIDE_LEAD * load(each) > highest)
+                .toList();
         List<Link> servers = links.stream().filter(Link::serves).toList();
         if (links.size() == 2) {
             return ofPair(fullest(links));

@@ -57,5 +57,6 @@ public record Note(
     }
 
     /** The measurements since the last ones. {@code roundTrip} is the seconds of the last note; NaN for none. */
-    public record Meter(TimeSpent spent, Effort effort, LinkClock.Reading link, double roundTrip, List<Gpus.Gpu> gpus) {}
+    public record Meter(
+            TimeSpent spent, Effort effort, LinkClock.Reading link, double roundTrip, List<Gpus.Gpu> gpus) {}
 }

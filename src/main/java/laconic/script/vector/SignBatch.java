@@ -63,7 +63,8 @@ final class SignBatch {
         write(ByteBuffer.allocate(Math.floorMod(-file.position(), Long.BYTES))); // It aligns the next batch.
         List<int[]> spans = new ArrayList<>();
         for (int k = 0; k < cells.length; k++) {
-            spans.add(new int[] {stacks.get(k).span().from(), stacks.get(k).span().to(), firstRows[k] * BLOCK});
+            spans.add(
+                    new int[] {stacks.get(k).span().from(), stacks.get(k).span().to(), firstRows[k] * BLOCK});
         }
         List<List<Number>> layers = stacks.getFirst().layers().stream()
                 .map(each -> List.<Number>of(each.rate(), each.planes()))

@@ -73,12 +73,14 @@ final class VirtualLine {
             late += time(piece, decrypting);
             arrivals.add(piece, atReceiver(read), (long) late);
             if (left <= CHUNK || left / CHUNK % Chunk.ACKNOWLEDGED == 0) {
-                acknowledgements.add(Map.entry(read + delayMillis, new Signal.Timing(atReceiver(read), arrivals.take())));
+                acknowledgements.add(
+                        Map.entry(read + delayMillis, new Signal.Timing(atReceiver(read), arrivals.take())));
             }
         }
         for (Map.Entry<Double, Signal.Timing> each : acknowledgements) {
             millis = each.getKey();
-            deliveries.onAcknowledgement(each.getValue().millis(), each.getValue().arrivals(), (long) millis);
+            deliveries.onAcknowledgement(
+                    each.getValue().millis(), each.getValue().arrivals(), (long) millis);
         }
     }
 

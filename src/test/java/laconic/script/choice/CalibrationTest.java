@@ -318,9 +318,8 @@ class CalibrationTest {
         run.train(2);
         assertThat(run.machines.get(1).turns(run.round)).isEqualTo(5);
         assertThat(run.told)
-                .containsExactly(
-                        "Worker 1 has a slow uplink: 10.0 Mbit/s, where the slowest downlink has 100."
-                                + " It gets every answer, and sends only as much as its link allows.");
+                .containsExactly("Worker 1 has a slow uplink: 10.0 Mbit/s, where the slowest downlink has 100."
+                        + " It gets every answer, and sends only as much as its link allows.");
     }
 
     /** With rows of 10 entries a direction adds 4.25 / 10 bits to the 17 / 16 of an entry. So 10 / 0.7 turns become just over 20. */

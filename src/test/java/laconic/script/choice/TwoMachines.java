@@ -184,7 +184,8 @@ final class TwoMachines {
         double began = seconds;
         steps = turns = paused = transferred = delays = changes = 0;
         train(duration);
-        return new Period(steps / turns, delays / steps, transferred / (seconds - began), paused / (steps * step), changes);
+        return new Period(
+                steps / turns, delays / steps, transferred / (seconds - began), paused / (steps * step), changes);
     }
 
     AutomaticChoice oneRound() {

@@ -40,7 +40,8 @@ class UplinkScheduleTest {
         assertThat(turnsAt(10, true)).isEqualTo(15);
 
         assertThat(told).hasSize(3);
-        assertThat(told.get(1)).startsWith("The uplink of worker 1 is no longer slow: it carries at least 70.0 Mbit/s.");
+        assertThat(told.get(1))
+                .startsWith("The uplink of worker 1 is no longer slow: it carries at least 70.0 Mbit/s.");
         assertThat(told.get(2)).isEqualTo(told.get(0)).startsWith("Worker 1 has a slow uplink");
     }
 

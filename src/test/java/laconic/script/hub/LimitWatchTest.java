@@ -101,10 +101,14 @@ class LimitWatchTest {
         double waiting = REPORT_SECONDS * (worker.held + worker.copied);
         double train = REPORT_SECONDS - waiting;
         Map<Figure, Double> figures = Map.of(
-                Figure.STEPS, train / worker.step,
-                Figure.TURNS, (double) rounds / fragments,
-                Figure.HELD, REPORT_SECONDS * worker.held,
-                Figure.COPIED, REPORT_SECONDS * worker.copied);
+                Figure.STEPS,
+                train / worker.step,
+                Figure.TURNS,
+                (double) rounds / fragments,
+                Figure.HELD,
+                REPORT_SECONDS * worker.held,
+                Figure.COPIED,
+                REPORT_SECONDS * worker.copied);
         long nanos = Math.round(1e9 * REPORT_SECONDS);
         long bits = Math.round(1e6 * worker.traffic * REPORT_SECONDS);
         long busy = Math.round(nanos * worker.busy);

@@ -52,8 +52,7 @@ class BitsMergeTest {
     private static final int DIMENSION = 3 * RANGE;
     private static final int[][] SHAPES = {{40, 64}, {300}, {8, 4, 5, 5}, {60, 80}, {540}};
     private static final Tiling TILING = new Tiling(
-            4,
-            List.of(new Tiling.Matrix(0, 40, 64), new Tiling.Matrix(2560, 1, 300), new Tiling.Matrix(3660, 60, 80)));
+            4, List.of(new Tiling.Matrix(0, 40, 64), new Tiling.Matrix(2560, 1, 300), new Tiling.Matrix(3660, 60, 80)));
 
     private static final Span FRAGMENT = new Span(777, 8111);
     private static final Draw DRAW = new SeededRandomness(1, 2).draw(Purpose.UP, 0, 0);
@@ -96,9 +95,8 @@ class BitsMergeTest {
                 down(new Span(5000, 5700), 1, Values.ROUGH)),
         OTHER_RATE(up(FRAGMENT, 1, Values.ROUGH), new Message(FRAGMENT, 1, Values.ROUGH, -0.7)),
         PARTLY_UNCOMPRESSED(up(new Span(777, 2000), 32, Values.NORMAL), down(FRAGMENT, 1, Values.ROUGH)),
-        LONG_OUTAGE(Stream.generate(() -> down(FRAGMENT, 1, Values.ROUGH))
-                .limit(13)
-                .toArray(Message[]::new)),
+        LONG_OUTAGE(
+                Stream.generate(() -> down(FRAGMENT, 1, Values.ROUGH)).limit(13).toArray(Message[]::new)),
         LOW_RANK(up(FRAGMENT, -1, Values.NORMAL), down(FRAGMENT, 1, Values.NORMAL)),
         LOW_RANK_WITHOUT_SIGNS(up(new Span(0, 2560), -1, Values.RANK_ONE));
 
@@ -199,7 +197,9 @@ class BitsMergeTest {
 
     private static int entriesAsFloats(Merge merge) {
         return ((List<?>) REQUESTS.get(merge + " bits").get("changed"))
-                .stream().mapToInt(each -> ((int[]) each)[1] - ((int[]) each)[0]).sum();
+                .stream()
+                        .mapToInt(each -> ((int[]) each)[1] - ((int[]) each)[0])
+                        .sum();
     }
 
     @ParameterizedTest

@@ -207,7 +207,12 @@ class LoopVectorTest {
                 faults { loss = 0.08, duplicate = 0.05, reorder = 0.1, delay = 4ms }
                 evaluate.every = 1000, stop.rounds = 240
                 """.formatted(
-                        seed, WORKERS, RANGE, plan.fragments(), slices > 1 ? "slices = " + slices : "", DIMENSION,
+                        seed,
+                        WORKERS,
+                        RANGE,
+                        plan.fragments(),
+                        slices > 1 ? "slices = " + slices : "",
+                        DIMENSION,
                         overlaps ? "participation.quorum = 1" : "participation { deadline = 12ms, quorum = 0.3 }");
         Trial trial =
                 Trial.of(Experiment.parse(text, "test", directory, List.of())).retryingAfter(50_000_000);

@@ -60,7 +60,8 @@ final class RoundChecks {
                 !scripts.isUndisturbed || by > round || !isUnsent.test(step),
                 "step " + step + " is not in the model of round " + round));
         due.values().removeIf(by -> by <= round);
-        List<Integer> now = List.of(fragments.period(round), scripts.alwaysOverlaps || settings.overlaps(round) ? 1 : 0);
+        List<Integer> now =
+                List.of(fragments.period(round), scripts.alwaysOverlaps || settings.overlaps(round) ? 1 : 0);
         if (!now.equals(turn)) {
             turn = now;
             due.replaceAll((step, by) -> dueAfter(round));
