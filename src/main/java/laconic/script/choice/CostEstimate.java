@@ -77,6 +77,7 @@ final class CostEstimate {
         lag = now.lag() < 0 ? Math.min(lag, choice.steps() - 1) : now.lag();
         pauses.add(Timing.sum(1.0 / choice.fragments()), now.pause(), ASSUMED_PAUSE);
         isGuess = false;
+        exchanges.expectAtLeast(links.isSlowestFull() ? traffic.inSeries / links.slowest() : 0);
         if (choice.overlaps()) {
             addPeriod(now);
         } else {

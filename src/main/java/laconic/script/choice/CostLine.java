@@ -23,6 +23,12 @@ final class CostLine {
     /** The weight of the assumed fixed part, where that of a new change is 1. */
     private static final double ASSUMPTION_WEIGHT = 0.1;
 
+    /** The weight of a known least cost for each unit. It is no law, because a link may let short bursts pass. */
+    private static final double BOUND_WEIGHT = 2;
+
+    /** If one size gets quicker than this share of its first time, the earlier changes are of other conditions, such as cold code. */
+    private static final double OUTDATED = 0.6;
+
     private static final int CHANGES_MAX = 6;
 
     /** The measurements of a size that still improve its change. Later ones may be of another link. */
@@ -43,9 +49,13 @@ final class CostLine {
             Point small = before.timing.size() < after.timing.size() ? before : after;
             Point large = small == before ? after : before;
             double predicted = small.timing.seconds(fixed, large.timing.perUnit(fixed, large.seconds));
-            double error = Math.log(predicted / small.seconds) / NOISE;
-            return Math.log1p(error * error);
+            return misfitOf(predicted / small.seconds);
         }
+    }
+
+    private static double misfitOf(double ratio) {
+        double error = Math.log(ratio) / NOISE;
+        return Math.log1p(error * error);
     }
 
     private final Deque<Change> changes = new ArrayDeque<>();
@@ -53,8 +63,20 @@ final class CostLine {
     /** Null if the last time was only a bound. */
     private Point newest;
 
+    /** The first measurement of the newest size. */
+    private Point first;
+
+    /** Changes from an earlier measurement no longer count. */
+    private long validFrom;
+
+    private double leastPerUnit;
     private double fixed;
     private double perUnit;
+
+    /** The following measurements take at least these seconds for each unit of size; 0 if unknown. */
+    void expectAtLeast(double seconds) {
+        leastPerUnit = seconds;
+    }
 
     /**
      * Until a second size has been measured, all of the time counts as fixed.
@@ -71,6 +93,12 @@ final class CostLine {
         if (changes.size() > CHANGES_MAX) {
             changes.remove();
         }
+        if (first == null || first.timing.size() != timing.size()) {
+            first = point;
+        } else if (point.seconds < OUTDATED * first.seconds) {
+            first = point;
+            validFrom = count;
+        }
         newest = point;
         fixed = hasSlope() ? likeliestFixed(point.seconds, Math.min(assumed, point.seconds)) : point.seconds;
         perUnit = timing.perUnit(fixed, point.seconds);
@@ -83,8 +111,12 @@ final class CostLine {
         double[] misfits = Arrays.stream(candidates)
                 .map(each -> ASSUMPTION_WEIGHT * Math.pow(Math.log(each / assumed), 2))
                 .toArray();
+        for (int k = 0; k < FIXED_SHARES && leastPerUnit > 0; k++) {
+            double share = newest.timing.perUnit(candidates[k], seconds) / leastPerUnit;
+            misfits[k] += BOUND_WEIGHT * misfitOf(Math.clamp(share, 1e-3, 1));
+        }
         for (Change change : changes) {
-            double weight = Math.pow(FADING, count - change.after.number);
+            double weight = change.before.number < validFrom ? 0 : Math.pow(FADING, count - change.after.number);
             Arrays.setAll(misfits, k -> misfits[k] + weight * change.misfit(candidates[k]));
         }
         return candidates[

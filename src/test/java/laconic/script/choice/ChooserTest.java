@@ -52,6 +52,31 @@ class ChooserTest {
         assertThat(early).isLessThan(1.25 * last);
     }
 
+    /** The times are those of four machines that have shared two cores. The sizes grow while the code gets warm, which hides their cost. */
+    @ParameterizedTest
+    @ValueSource(doubles = {0.5, 1, 1.2})
+    void aLongColdStartDoesNotPassForAFixedCost(double measuredShare) {
+        Supplier<TwoMachines> shape = () -> {
+            TwoMachines fresh = new TwoMachines(900_000, 1, 3);
+            fresh.rate = 1.33e6;
+            fresh.step = 0.137;
+            fresh.latency = 0.25;
+            fresh.pausePerModel = 0.01;
+            fresh.jitter = 0.1;
+            fresh.followLink(measuredShare);
+            return fresh;
+        };
+        TwoMachines run = shape.get();
+        for (double latency : new double[] {1.1, 1.1, 1.1, 1.1, 3, 3, 2, 1.4, 1.2, 0.9, 0.7, 0.6, 0.5, 0.4, 0.4, 0.3}) {
+            run.latency = latency;
+            run.oneRound();
+        }
+        run.latency = 0.25;
+        run.train(15);
+
+        assertThat(run.measure(30).lateness()).isLessThan(1.2 * leastLateness(shape, 1));
+    }
+
     @Test
     void aLargeModelFillsItsLinkWithOverlappingRounds() {
         TwoMachines run = large();

@@ -109,9 +109,11 @@ final class TwoMachines {
         machines.get(0).expectLinks(() -> new MeasuredLinks(measured, measured, Double.NaN, latency));
     }
 
-    /** The measured rate follows the link, but is only this share of the true one. */
+    /** The measured rate follows the link, but is only this share of the true one. Below a half, the link has never been full. */
     void followLink(double share) {
-        machines.get(0).expectLinks(() -> new MeasuredLinks(share * rate, share * rate, Double.NaN, latency));
+        machines.get(0)
+                .expectLinks(
+                        () -> new MeasuredLinks(share * rate, share * rate, Double.NaN, latency, share >= 0.5, false));
     }
 
     AutomaticChoice at(int machine) {
