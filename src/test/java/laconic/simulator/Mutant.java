@@ -14,7 +14,7 @@ enum Mutant {
     DEPARTURE_BEFORE_THE_LAST_NOTE("script/worker/LoopNode.java", "hands.isReported()", "true"),
     DEPARTURE_WITHOUT_A_HANDOVER("script/worker/LoopNode.java", " && node.leave(this)", ""),
     DEPARTURE_NEVER_COMPLETES("script/worker/LoopNode.java", "loop.onLeft();", ""),
-    RETURN_AT_THE_END_HIDES_MISSED_STEPS("script/hub/LoopHub.java", "board.onEnd();", ""),
+    RETURN_AT_THE_END_HIDES_MISSED_STEPS(Target.END_OF_MAIN_JOB, "script/hub/LoopHub.java", "board.onEnd();", ""),
     STOP_WITHOUT_A_CHECKPOINT("script/worker/LoopCheckpoints.java", "return wanted;", "return false;"),
     HUB_IGNORES_CHECKPOINTS("script/hub/LoopHub.java", "node.onCheckpoint(round, this);", ""),
     END_DOES_NOT_WAIT_FOR_THE_REPLICA("script/worker/LoopNode.java", "isSliced && knownToSlices", "false"),
@@ -23,7 +23,7 @@ enum Mutant {
     END_WITH_AN_EARLIER_MODEL(
             "script/hub/LoopHub.java", "modelRound = file.round();", "modelRound = file.round() - 1;"),
     END_WITHOUT_THE_LAST_NOTES("script/hub/LoopHub.java", "board.answer(worker, answer.last(), nanos());", ""),
-    END_WITHOUT_THE_MISSED_STEPS("script/hub/LoopHub.java", "board.report(ended);", ""),
+    END_WITHOUT_THE_MISSED_STEPS(Target.END_OF_MAIN_JOB, "script/hub/LoopHub.java", "board.report(ended);", ""),
     DEALER_KEEPS_A_LOST_WORKERS_NUMBERS("script/deal/Dealer.java", "pool.addAll(numbers);", ""),
     DEALER_IGNORES_A_NEW_PROCESS("script/deal/Dealer.java", "        onLost(worker);\n", ""),
     DEALER_GIVES_UP_A_SILENT_WORKER(
@@ -518,6 +518,8 @@ enum Mutant {
         DEALER,
         /** Training loops and their hub. */
         MAIN_JOB,
+        /** The same, with kills in its last seconds. */
+        END_OF_MAIN_JOB,
         /** Whole jobs, from their commands to their results. */
         WHOLE_JOB,
         /** The placement of slots on members. */

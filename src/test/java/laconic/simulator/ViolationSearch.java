@@ -36,6 +36,7 @@ final class ViolationSearch implements LongFunction<String> {
             case SLICES -> sliced(seed);
             case DEALER -> new DealSimulation(seed).violation();
             case MAIN_JOB -> new MainJob(seed).violation();
+            case END_OF_MAIN_JOB -> MainJob.withKillsAtEnd(seed).violation();
             case WHOLE_JOB -> new WholeJob(seed).violation();
             case ELECTION -> new ElectionWorld(seed).violation();
             case PLACEMENT -> PlacementSwarm.violation(seed);

@@ -86,6 +86,11 @@ public final class MainJob {
         return new MainJob(seed, false, true, Fate.Kind.SILENCE, seconds);
     }
 
+    /** Machines die within three seconds after the last step was due, and most come back at about the run's end. */
+    public static MainJob withKillsAtEnd(long seed) {
+        return new MainJob(seed, false, true, Fate.Kind.KILLS, 0, true);
+    }
+
     static MainJob withRestart(long seed, boolean hasOwnData) {
         MainJob job = new MainJob(seed, hasOwnData, true, Fate.Kind.RESTART, 0);
         job.kills = new ScriptKills(seed, job.scripts);
@@ -94,16 +99,21 @@ public final class MainJob {
     }
 
     private MainJob(long seed, boolean hasOwnData, boolean firstTrains, Fate.Kind kind, double outageSeconds) {
+        this(seed, hasOwnData, firstTrains, kind, outageSeconds, false);
+    }
+
+    private MainJob(
+            long seed, boolean hasOwnData, boolean firstTrains, Fate.Kind kind, double outageSeconds, boolean isLate) {
         this.firstTrains = firstTrains;
         SplittableRandom random = new SplittableRandom(seed);
         n = random.nextInt(2, 5);
-        int steps = 2 * random.nextInt(60, 200);
+        int steps = 2 * (isLate ? random.nextInt(20, 40) : random.nextInt(60, 200));
         long[] stepNanos = random.longs(n, SECOND / 10, SECOND / 2).toArray();
         int victim = random.nextInt(firstTrains ? 1 : 0, n);
         SiteChecks sites = hasOwnData ? new SiteChecks(n, steps, random) : null;
         double seconds = Scripts.seconds(steps, stepNanos, sites);
         double at = kind == Fate.Kind.SILENCE ? seconds - 1 : 1 + random.nextDouble(seconds + 3);
-        fate = new Fate(kind, victim, at, outageSeconds);
+        fate = new Fate(kind, victim, isLate ? seconds + random.nextDouble(3) : at, outageSeconds);
         int[] shares = IntStream.range(0, n)
                 .map(worker -> worker == 0 || !firstTrains || random.nextInt(3) == 0 ? 1 : 0)
                 .toArray();

@@ -97,6 +97,14 @@ class MainJobTest {
     }
 
     @Test
+    void killsAtTheVeryEndLoseNoStepWithoutAWord() {
+        for (int seed = 1; seed <= Seeds.of(20); seed++) {
+            MainJob job = MainJob.withKillsAtEnd(seed);
+            assertThat(job.violation()).as("seed %d: %s", seed, job).isNull();
+        }
+    }
+
+    @Test
     void thatHoldsWithEqualSteps() {
         for (int seed = 1; seed <= Seeds.of(4); seed++) {
             MainJob job = MainJob.withRestart(seed, false).withEqualSteps();
