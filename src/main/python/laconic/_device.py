@@ -247,7 +247,7 @@ class StagedDownloads(Downloads):
         places = {}
         for indexes in kinds.values():
             staged = torch.cat([tensors[index].reshape(-1) for index in indexes])
-            parts = self._leave(staged).split([tensors[index].numel() for index in indexes])
+            parts = torch.split(self._leave(staged), [tensors[index].numel() for index in indexes])
             places.update({index: part.view(tensors[index].shape) for index, part in zip(indexes, parts)})
         return [places[index] for index in range(len(tensors))]
 

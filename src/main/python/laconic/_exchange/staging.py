@@ -62,7 +62,7 @@ class Staging:
         self._largest |= sizes
         downloads.pour([(copy, partial(_write, window, _runs(batch))) for copy, batch in zip(copies, batches)])
         for bound in bounds:
-            downloads.add(bound, lambda value: math.isfinite(value) or on_not_finite())
+            downloads.add(bound, lambda value: None if math.isfinite(value) else on_not_finite())
         return True
 
     def _fits(self, device: torch.device, size: int) -> bool:
