@@ -120,6 +120,20 @@ class Dealer:
             return number
 
 
+class EndingDealer(Dealer):
+    """Keeps the last steps for worker 0.
+
+    The JVM's dealer keeps all workers until the last step is in the model. `Dealer` does not, so a faulty worker could
+    be left alone with its own suspect, and blame that batch.
+    """
+
+    LAST_STEPS = 12
+
+    def _draw(self, lane, floor, limit, settled, rank):
+        is_ending = self._next.get((lane, 0), 0) >= limit - self.LAST_STEPS
+        return -2 if rank and is_ending else super()._draw(lane, floor, limit, settled, rank)
+
+
 class ListDealer(Dealer):
     """Gives each worker the numbers of its list, in that order."""
 

@@ -4,7 +4,7 @@ from itertools import chain
 
 import numpy as np
 import pytest
-from dealer import Dealer, SiteDealer
+from dealer import Dealer, EndingDealer, SiteDealer
 
 STEPS = 120
 
@@ -48,7 +48,7 @@ def trained(new_run):
         script = SCRIPT.format(
             patience=patience, change=change, optimizer=optimizer, options=options, norm=norm, steps=steps
         )
-        run = new_run(script, workers=workers, delay=-1, fragments=2, **settings)
+        run = new_run(script, workers=workers, delay=-1, fragments=2, **{"dealer": EndingDealer(), **settings})
         run.start().train(400, **{"screen": True, **dict(fields)}).finish()
         assert not run.errors
         return run
