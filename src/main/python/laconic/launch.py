@@ -13,7 +13,7 @@ from importlib.machinery import ModuleSpec, PathFinder
 from types import ModuleType
 from typing import Any
 
-from laconic._channel import channel, group, session, sigterm
+from laconic._channel import channel, group, process_group, sigterm
 from laconic._data import generators
 from laconic._pinned import pin
 from laconic._script import modules, opened_files, ranks
@@ -28,8 +28,8 @@ LIGHTNING_RANKS = "lightning.fabric.utilities.rank_zero", "lightning_fabric.util
 def main() -> None:
     del sys.argv[0]
     script = sys.argv[0]
-    if "LACONIC_SOCKET" in os.environ:  # A follower is in its leader's session.
-        session.begin()
+    if "LACONIC_SOCKET" in os.environ:  # A follower is in its leader's process group.
+        process_group.begin()
     sigterm.postpone()
     for name in [name for name in os.environ if name.startswith(OF_LAUNCHERS)]:
         del os.environ[name]
@@ -66,7 +66,7 @@ def main() -> None:
 
 def _finish(error: BaseException | None, code: int) -> None:
     if code:
-        session.on_failure()
+        process_group.on_failure()
         channel.print_missing_file(sys.exception())
     if "laconic._loop.loop" in sys.modules:
         sys.modules["laconic._loop.loop"].finish(error)

@@ -20,7 +20,7 @@ from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
-from laconic._channel import missing_files, session
+from laconic._channel import missing_files, process_group
 from laconic._channel.gate import Gate
 from laconic.errors import BadRowError, UsageError
 
@@ -57,7 +57,7 @@ def open_channel(attach: str | None = None) -> Channel | None:
     attach = attach or os.environ.get("LACONIC_ATTACH")
     if not address:
         return Channel(_accept_connection(attach), False) if attach else None
-    session.begin()  # A script that serves a model has no launcher.
+    process_group.begin()  # A script that serves a model has no launcher.
     connection = socket.socket(socket.AF_UNIX)
     connection.connect(address)
     if threading.current_thread() is threading.main_thread():

@@ -1,7 +1,7 @@
 """Ends all processes of a script that is killed or fails, such as those of its loaders.
 
-They would else stay for good: a fork server and its children wait for each other. So the script leads a session, which
-its processes inherit. A **guard** in that session waits for the script's end, and then signals the process group. The
+They would else stay for good: a fork server and its children wait for each other. So the script leads a process
+group, which its processes inherit. A **guard** in that group waits for the script's end, and then signals the group. The
 guard needs neither the script nor the JVM for that. It is a shell, because a second Python would take 10 MB.
 
 A process that begins a session or a group of its own means to outlive the script, and does.
@@ -10,8 +10,10 @@ A process that begins a session or a group of its own means to outlive the scrip
 from __future__ import annotations
 
 import atexit
+import fcntl
 import os
 import subprocess
+import termios
 from contextlib import suppress
 from typing import BinaryIO
 
@@ -41,10 +43,7 @@ def begin() -> None:
     if _has_begun:
         return
     _has_begun = True
-    with suppress(PermissionError):  # It leads a process group already.
-        os.setsid()
-    if os.getpgrp() != os.getpid():
-        return
+    _lead_group()
     watched, held = os.pipe()
     _pipe = os.fdopen(held, "wb", buffering=0)
     os.register_at_fork(after_in_child=_close)
@@ -54,6 +53,19 @@ def begin() -> None:
         subprocess.run(command, stdin=watched, stdout=nowhere, stderr=nowhere, cwd="/", check=False)
     finally:
         os.close(watched)
+
+
+def _lead_group() -> None:
+    """A session of its own would have the same effects, and one more: Linux shares the cores equally among sessions.
+
+    The script would then take as much as all of Laconic's threads together, and escape the command's `nice`.
+    """
+    if os.getpgrp() == os.getpid():
+        return
+    os.setpgid(0, 0)
+    # A group in the background would be stopped when it asks the terminal for a password.
+    with suppress(OSError), open("/dev/tty", "rb", buffering=0) as terminal:
+        fcntl.ioctl(terminal, termios.TIOCNOTTY)
 
 
 def on_failure() -> None:
