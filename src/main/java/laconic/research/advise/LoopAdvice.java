@@ -62,7 +62,7 @@ public record LoopAdvice(AutomaticChoice choice, int workers, double step, doubl
     /** The times are those of {@link RoundCosts}. */
     static LoopAdvice of(
             int workers, int dimension, boolean ownPace, double step, double exchange, double perLoad, int rank) {
-        double skew = ownPace ? RoundCosts.SKEW_STEPS * step : 0;
+        double skew = ownPace ? RoundCosts.skewAtOwnPace(workers, step) : 0;
         AutomaticChoice choice = AutomaticChoice.of(
                 new RoundCosts(step, skew, exchange, perLoad, 0, PAUSE_SECONDS * dimension),
                 (dimension - 1) / workers + 1,

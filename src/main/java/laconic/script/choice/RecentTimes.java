@@ -66,7 +66,7 @@ final class RecentTimes {
         return new Measurement(
                 choice,
                 step,
-                ownPace && steps.length > 1 ? RoundCosts.SKEW_STEPS * steps[steps.length - 2] : 0,
+                ownPace && steps.length > 1 ? RoundCosts.skewAtOwnPace(steps.length, steps[steps.length - 2]) : 0,
                 typical(Arrays.stream(exchanges)),
                 exchanges.length == 0 ? Double.NaN : exchanges[0],
                 last(typical(workers, Times::pause)),

@@ -28,9 +28,6 @@ public record RoundCosts(
         int parts,
         double busyShare) {
 
-    /** At their own pace the workers never wait to align their steps. The skew is then so many steps of the second slowest worker. */
-    public static final double SKEW_STEPS = 0.5;
-
     /** The share of its training time that a loop may spend on copying and merging. */
     public static final double PAUSE_SHARE = 0.1;
 
@@ -55,6 +52,15 @@ public record RoundCosts(
     public RoundCosts(
             double step, double skew, double exchange, double exchangePerLoad, double pause, double pausePerModel) {
         this(step, skew, 0, SPREAD_MIN, exchange, exchangePerLoad, pause, pausePerModel, 0, 1);
+    }
+
+    /**
+     * At their own pace the workers never wait to align their steps. The more they are, the later the last of their steps ends.
+     *
+     * @param step of the second slowest worker
+     */
+    public static double skewAtOwnPace(int workers, double step) {
+        return (1 - 1.0 / workers) * step;
     }
 
     double exchange(double load) {

@@ -414,6 +414,22 @@ class CalibrationTest {
                 .isCloseTo(expected, within(0.1));
     }
 
+    /** The rows are from a real run of four machines, whose steps took 0.135 s. */
+    @ParameterizedTest
+    @CsvSource({"3, 0.095, 1.53", "1, 0.2, 2.3"})
+    void aRoundOfFourWorkersWaitsForTheLastOfTheirSteps(int fragments, double exchange, double steps) {
+        SortedMap<Integer, RecentTimes> replies = new TreeMap<>();
+        for (int worker = 0; worker < 4; worker++) {
+            replies.computeIfAbsent(worker, absent -> new RecentTimes())
+                    .add(new RoundSettings.Times(7, 1, 0.135, 0, exchange));
+        }
+        AutomaticChoice choice = new AutomaticChoice(1, fragments, 1);
+        Measurement measured = RecentTimes.combine(choice, replies, 7, 8, 0, true);
+
+        assertThat(new RoundCosts(0.135, measured.skew(), measured.exchange(), 0, 0, 0).expectedSteps(choice))
+                .isCloseTo(steps, within(0.05));
+    }
+
     @Test
     void theFirstChoiceIsSoonCorrectedWhenTheRunHasWarmedUp() {
         run.rate = 70e6;
