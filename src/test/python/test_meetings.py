@@ -1,11 +1,12 @@
 """Tests that workers meet by their place in the script, and that steps which Laconic cannot count are refused."""
 
+from contextlib import nullcontext
 from unittest.mock import Mock
 
 import pytest
 
 from laconic._rounds.meetings import Meetings
-from laconic._rounds.rounds import Rounds
+from laconic._rounds.rounds import AUTO, Rounds
 
 SCRIPT = """
     model = nn.Linear(4, 3)
@@ -104,7 +105,7 @@ def test_a_returning_worker_knows_whether_the_copied_meeting_goes_on(peer, third
     peers = Mock(
         gathered=Mock(return_value=[{"round": round, "step": 8, **each} for each in (peer, {"restored": 8}, third)])
     )
-    meetings = Meetings(Mock(round=round), peers, Mock(delay=-1), Mock(), Mock(step=8, epoch=None))
+    meetings = Meetings(Mock(round=round), peers, Mock(delay=-1, turn=(4, 0)), Mock(), Mock(step=8, epoch=None))
     assert meetings.keeps_waiting(0, {"round": 5, "taken": 0, "unsent": 0}) == waits
 
 
@@ -138,3 +139,31 @@ def test_a_loop_that_returns_at_a_meeting_validates_only_common_models(new_run, 
     run.train(away).start(1, returning=True).prepare_return(1).train().finish()
     first, second = run.values("common")
     assert run.codes == {0: 0, 1: 0} and len(first) == 3 and len(second) >= 2 and second == first[-len(second) :]
+
+
+def overlapping(other):
+    """A worker in round 10 with two rounds in flight. other: gives the other worker's status in a round."""
+    connection = Mock(round=10, ended=False)
+    rounds = Mock(spec=Rounds, delay=AUTO, owed=0, turn=(4, 1), waiting=nullcontext)
+    rounds.exchange_now.side_effect = lambda: setattr(connection, "round", connection.round + 1)
+    peers = Mock(others=[1], gathered=lambda *_, **__: [waiting(connection.round, 0), other(connection.round)])
+    return Meetings(connection, peers, rounds, Mock(is_behind=lambda _: False), Mock(step=7)), connection
+
+
+def waiting(round, since, mark=0):
+    return {"round": round, "since": since, "step": 7, "leaves": False, "mark": mark}
+
+
+def test_a_worker_whose_uplink_is_ahead_of_its_report_is_at_the_meeting():
+    meetings, connection = overlapping(lambda round: waiting(round - 1, 10, mark=200))
+    meetings.average()
+    assert (connection.round, meetings.mark, meetings.attendance()) == (11, 200, 2)
+
+
+def test_such_a_workers_last_meeting_does_not_count_for_the_next_one():
+    training = {"round": 12, "step": 7}
+    statuses = {11: waiting(11, 11), 12: waiting(11, 11), 13: training, 14: waiting(13, 13)}
+    meetings, connection = overlapping(statuses.__getitem__)
+    meetings.average()
+    meetings.average()
+    assert connection.round == 14

@@ -176,12 +176,17 @@ class Meetings:
                     break
 
     def _lacks_steps(self) -> bool:
-        """Whether a worker has skipped the last round, and has not reported all its steps."""
+        """Whether a worker has not reported the last round, and had not come here with all its steps before."""
         round = self._connection.round
         return self._rounds.delay == AUTO and any(
-            each and round - SKIPPED_ROUNDS <= each["round"] < round and not _has_arrived(each, each["round"], False)
+            each and round - SKIPPED_ROUNDS <= each["round"] < round and not self._was_here(each)
             for each in self._peers.gathered("waiting", brief=True)
         )
+
+    def _was_here(self, status: Status) -> bool:
+        """A status from before the last meeting's end is of that meeting."""
+        is_old = self._met_round is not None and status["round"] <= self._met_round
+        return _has_arrived(status, status["round"], leaves=is_old)
 
     def keeps_waiting(self, peer: int, copied: dict[str, Any]) -> bool:
         """Whether the meeting at which this worker has copied a peer's state needs a further round."""
@@ -214,12 +219,12 @@ class Meetings:
         return len(self._awaited(leaves=True)) > len(self._peers.others)
 
     def _awaited(self, leaves: bool) -> list[Status]:
-        """The workers that have reported the last round, without those that are known not to come to this place."""
-        present = [
-            each
-            for each in self._peers.gathered("waiting", brief=True)
-            if each and each["round"] >= self._connection.round
-        ]
+        """The workers that have reported the last round, without those that are known not to come to this place.
+
+        If two rounds are in flight, a round can close with a worker's report of the round before.
+        """
+        oldest = self._connection.round - self._rounds.turn[1]
+        present = [each for each in self._peers.gathered("waiting", brief=True) if each and each["round"] >= oldest]
         if leaves:
             return present
         if self._position.step == self.restored_step:
