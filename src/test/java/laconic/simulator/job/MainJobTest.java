@@ -121,6 +121,12 @@ class MainJobTest {
         }
     }
 
+    /** In this seed a script is a round behind the other one, because two rounds are in flight. */
+    @Test
+    void workersMeetInOneRoundAlthoughOneIsBehind() {
+        assertThat(new MainJob(1005).violation()).isNull();
+    }
+
     /** In this seed the site of worker 0 leaves, and its machine is silent after the handover. */
     @Test
     void theModelWithAllSitesIsFetchedFromASiteThatStays() {

@@ -12,6 +12,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -130,7 +131,8 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
     /** Ten times the next round, plus the meetings at which the script has arrived with all its steps sent. */
     private long published;
 
-    private long publishedBefore;
+    /** By the next round. A real status names the round since which its script waits, so it also answers for earlier rounds. */
+    private final TreeMap<Long, Long> everPublished = new TreeMap<>(Map.of(Long.MIN_VALUE, 0L));
 
     /** @param stateFile gives null before the first checkpoint */
     StandInLoop(Scripts scripts, int worker, long process, Supplier<Saved> stateFile, Consumer<Saved> saveState) {
@@ -170,9 +172,10 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
             hand.leave();
         }
         if (report != null && !report.isDone() && (isIdle || taken >= settings.steps(round))) {
-            publishedBefore = published;
             published = 10 * (round + 1)
                     + (!travelling.isEmpty() ? met : isDeparting ? MEETINGS : met + (isAtMeeting ? 1 : 0));
+            everPublished.tailMap(round + 1).clear(); // The run may have returned to a checkpoint.
+            everPublished.put(round + 1, published);
             reportedAt = now;
             reportedSteps = taken;
             taken = 0;
@@ -417,11 +420,12 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
 
     @Override
     public CompletableFuture<?> answer(LoopRequest.ToScript<?> request) {
-        boolean isAhead = request instanceof LoopRequest.Value value && published / 10 > value.round();
+        long status = request instanceof LoopRequest.Value value
+                ? everPublished.floorEntry(value.round()).getValue()
+                : published;
         return request instanceof LoopRequest.Checkpoint it
                 ? checkpoints.answer(it.round(), "worker " + worker + ": ")
-                : completedFuture(
-                        Long.toString(isAhead ? publishedBefore : published).getBytes(StandardCharsets.UTF_8));
+                : completedFuture(Long.toString(status).getBytes(StandardCharsets.UTF_8));
     }
 
     @Override
@@ -528,10 +532,18 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
     @Override
     public void saveLastState(long rounds) {
         lastState = rounds;
-        // A real script has waited for the dealer to settle the last steps.
+        // A real script has waited for the dealer to settle the last steps. Those of a lost worker stay unsettled.
         Ledger known = SiteChecks.saved(hand.board().ledger());
+        if (scripts.sites == null && scripts.graph == null && lacksStepFrom(known.settled())) {
+            saveState.accept(new Saved(rounds, known));
+            return;
+        }
         long trained = known.trained() + Math.max(0, scripts.steps - known.settled());
         saveState.accept(new Saved(rounds, new Ledger(scripts.steps, trained, 0, known.sites())));
+    }
+
+    private boolean lacksStepFrom(long first) {
+        return Scripts.stepsWith(model.whole(), scripts.steps, times -> times < 1).anyMatch(step -> step >= first);
     }
 
     @Override

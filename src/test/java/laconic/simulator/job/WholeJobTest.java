@@ -77,6 +77,12 @@ class WholeJobTest {
         assertThat(new WholeJob(244).violation()).isNull();
     }
 
+    /** A worker is lost during the last steps, and the leader after its result. */
+    @Test
+    void aLastStateDoesNotSettleTheStepsOfALostWorker() {
+        assertThat(new WholeJob(4188).violation()).isNull();
+    }
+
     @Test
     void replay() {
         WholeJob job = new WholeJob(Long.getLong("seed", 1));
