@@ -80,9 +80,10 @@ def test_a_script_in_its_last_lines_ends_with_the_jvm(tmp_path):
 def test_a_script_stays_in_the_commands_session_without_its_terminal(tmp_path):
     """Linux shares the cores among sessions. A process group that reads its terminal from the background is stopped."""
     keyboard, terminal = os.openpty()
-    own = f"import os, subprocess, sys; os.setsid(); open({os.ttyname(terminal)!r}, 'rb+', 0); subprocess.run(sys.argv[1:])"
+    takes_terminal = f"os.setsid(); open({os.ttyname(terminal)!r}, 'rb+', 0)"
+    command = f"import os, subprocess, sys; {takes_terminal}; subprocess.run(sys.argv[1:])"
     asks = "subprocess.run(['sh', '-c', 'read password </dev/tty']).returncode > 0"
-    process = launched(tmp_path, f"print(os.getsid(0), {asks})", parent=[sys.executable, "-c", own])
+    process = launched(tmp_path, f"print(os.getsid(0), {asks})", parent=[sys.executable, "-c", command])
     assert process.communicate(timeout=TIMEOUT / 10)[0] == f"{process.pid} True\n"
     os.close(keyboard)
     os.close(terminal)

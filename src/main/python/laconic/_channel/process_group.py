@@ -1,8 +1,8 @@
 """Ends all processes of a script that is killed or fails, such as those of its loaders.
 
 They would else stay for good: a fork server and its children wait for each other. So the script leads a process
-group, which its processes inherit. A **guard** in that group waits for the script's end, and then signals the group. The
-guard needs neither the script nor the JVM for that. It is a shell, because a second Python would take 10 MB.
+group, which its processes inherit. A **guard** in that group waits for the script's end, and then signals the group.
+The guard needs neither the script nor the JVM for that. It is a shell, because a second Python would take 10 MB.
 
 A process that begins a session or a group of its own means to outlive the script, and does.
 """

@@ -543,7 +543,8 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
     }
 
     private boolean lacksStepFrom(long first) {
-        return Scripts.stepsWith(model.whole(), scripts.steps, times -> times < 1).anyMatch(step -> step >= first);
+        return Scripts.stepsWith(model.whole(), scripts.steps, times -> times < 1)
+                .anyMatch(step -> step >= first);
     }
 
     @Override
