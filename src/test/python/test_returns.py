@@ -1,6 +1,7 @@
 """Tests of workers that come late, return in the background, or depart."""
 
 import os
+import shutil
 import signal
 import threading
 
@@ -63,6 +64,21 @@ def test_a_returning_worker_reads_its_recent_state_before_its_first_round(new_ru
     (run.folder / "worker-1.state-1").unlink()
     run.train().finish()
     assert not run.pieces and first(run.rounds[3], 1, "before") == first(run.rounds[1], 1, "before")
+
+
+def test_a_state_of_lost_rounds_does_not_count_although_it_has_the_number_of_the_open_round(new_run):
+    lost = new_run(adam(), local_steps=4).start().train(2)
+    lost.request("keep", 1)
+    lost.kill()
+    run = new_run(adam()).start(0).train(2)
+    shutil.copy(lost.folder / "worker-1.state-2", run.folder)
+    run.start(1, returning=True).prepare_return(1).train().finish()
+    assert run.warnings == [
+        (
+            "Worker 1 has missed steps. It continues in round 3 at step 6, as worker 0 does, "
+            "with its own moments of the optimizer."
+        )
+    ]
 
 
 @pytest.mark.parametrize(("fragments", "saved", "copies"), [(2, 3, False), (1, 3, True), (2, 1, True)])

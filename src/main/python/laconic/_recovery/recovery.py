@@ -1,6 +1,6 @@
 """Resumes a restarted or lagging worker at the run's step and epoch, with its optimizers and schedulers.
 
-A worker loads its own saved state if that is of the current round. Otherwise it copies the state of another worker.
+A worker loads its own saved state if the run has stood still since that state. Otherwise it copies another worker's.
 `prepare` does the slow part of that before the worker's first round, while the others train without it.
 """
 
@@ -181,12 +181,10 @@ class Recovery:
             self._sites.index, self._sites.steps = own.get("site"), own.get("site_steps") or 0
         if self.salt and own:
             own = {**own, **WITHOUT_RANK, "model": own.get("model") if own.get("worker") == worker else None}
-        exact = (
-            round == connection.first_round
-            or bool(own and own["round"] == round)
-            or connection.sampled
-            and not returning
-        )
+        # The others have trained without a prepared worker, perhaps from an older checkpoint. Its state may then have
+        # this round's number, and steps that the model lacks.
+        is_current = bool(own and own["round"] == round and not self._read)
+        exact = is_current or round == connection.first_round or connection.sampled and not returning
         if own and exact:
             self.snapshots.restore(own)
         self.peer_states.older = own
@@ -221,7 +219,7 @@ class Recovery:
         self._state.on_restored()
         self._read = self._prepared = self.peer_states.older = None
         self._has_stopped_with_others = False
-        if own and own["round"] == round:
+        if own and is_current:
             rounds.taken, rounds.unsent = own.get("taken", 0), own.get("unsent", 0)
             if (model := own.get("model")) and not returning and rounds.restore(model):
                 self.snapshots.merge_restored(model)

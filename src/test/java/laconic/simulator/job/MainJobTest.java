@@ -127,6 +127,12 @@ class MainJobTest {
         assertThat(new MainJob(1005).violation()).isNull();
     }
 
+    /** All machines die, and one goes on from an older checkpoint. Another returns in the very round of its own, newer state. */
+    @Test
+    void theLedgerOfLostRoundsSettlesNoStep() {
+        assertThat(new MainJob(1577).violation()).isNull();
+    }
+
     /** In this seed the site of worker 0 leaves, and its machine is silent after the handover. */
     @Test
     void theModelWithAllSitesIsFetchedFromASiteThatStays() {

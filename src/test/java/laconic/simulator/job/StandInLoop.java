@@ -128,6 +128,9 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
     private boolean saves;
     private boolean hasStride;
 
+    /** Whether this process has come while the others trained. As in {@code recovery.py}, its saved state then does not count. */
+    private boolean isPrepared;
+
     /** Ten times the next round, plus the meetings at which the script has arrived with all its steps sent. */
     private long published;
 
@@ -292,8 +295,8 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
     private void open(Ranges x) {
         if (hand == null) {
             Saved saved = stateFile.get();
-            hand = new Hand(
-                    process, Numbers.Lane.STEPS, saved != null && saved.round == asked ? saved.ledger : Ledger.EMPTY);
+            boolean isCurrent = saved != null && saved.round == asked && !isPrepared;
+            hand = new Hand(process, Numbers.Lane.STEPS, isCurrent ? saved.ledger : Ledger.EMPTY);
             position = asked == 0 ? 0 : scripts.reachedStep();
             tellSite();
         } else if (!restart.isLoading()) {
@@ -333,6 +336,12 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
         if (dropped != null) {
             dropped.complete(null);
         }
+    }
+
+    @Override
+    public boolean prepareReturn(long present) {
+        isPrepared = true;
+        return true;
     }
 
     @Override
