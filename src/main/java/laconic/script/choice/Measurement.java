@@ -21,18 +21,6 @@ public record Measurement(
         int lag,
         boolean meeting) {
 
-    /** Of rounds that do not show their lag. */
-    public Measurement(
-            AutomaticChoice choice,
-            double step,
-            double skew,
-            double exchange,
-            double quickest,
-            double pause,
-            boolean meeting) {
-        this(choice, step, skew, exchange, quickest, pause, -1, meeting);
-    }
-
     Measurement withChoice(AutomaticChoice other) {
         return new Measurement(other, step, skew, exchange, quickest, pause, lag, meeting);
     }

@@ -13,7 +13,7 @@ class StepSearchTest {
     private AutomaticChoice choice = StepSearch.FIRST;
 
     private int stepsAfter(double exchange) {
-        choice = search.next(new Measurement(choice, 0.25, 0, exchange, exchange, 0, false), 1);
+        choice = search.next(new Measurement(choice, 0.25, 0, exchange, exchange, 0, -1, false), 1);
         return choice.steps();
     }
 
@@ -37,7 +37,7 @@ class StepSearchTest {
 
     @Test
     void aMeetingSaysNothingOfTheLink() {
-        assertThat(search.next(new Measurement(choice, 0.25, 0, 60, 60, 0, true), 1))
+        assertThat(search.next(new Measurement(choice, 0.25, 0, 60, 60, 0, -1, true), 1))
                 .isEqualTo(StepSearch.FIRST);
         assertThat(search.hasChosen()).isFalse();
     }
