@@ -212,14 +212,14 @@ def test_a_thread_saves_large_moments(last, tmp_path, monkeypatch):
     assert files.newest(1, [last])["states"]["Adam"]["state"][0]["exp_avg"].tolist() == list(range(10, 1000))
 
 
-def test_a_save_copies_a_storage_as_a_tensor(last, monkeypatch):
-    """Only the copy of a tensor releases Python's lock."""
-    moment, copied, to_host = torch.arange(4.0).to(last), [], _device.to_host
-    monkeypatch.setattr(_device, "to_host", lambda each: copied.append(each.numel()) or to_host(each))
+def test_a_save_copies_a_storage_in_pieces_through_pinned_memory(last, monkeypatch):
+    moment, waits, synchronize = torch.arange(5.0).to(last), [], _device.synchronize
+    monkeypatch.setattr(_device, "PIECE_BYTES", 8)
+    monkeypatch.setattr(_device, "synchronize", lambda devices: waits.append(synchronize(devices)))
     with _device.unlocked_downloads([moment]):
         storage = moment.untyped_storage().cpu()
-    assert torch.empty(0).set_(storage).tolist() == [0, 1, 2, 3]
-    assert copied == [16]
+    assert torch.empty(0).set_(storage).tolist() == [0, 1, 2, 3, 4]
+    assert len(waits) == 3
     assert not vars(moment.untyped_storage())
 
 

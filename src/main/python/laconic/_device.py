@@ -21,6 +21,9 @@ PINNED_BYTES = 256 << 20
 A larger report waits several times, and a larger tensor or merge is not pinned.
 """
 
+PIECE_BYTES = 32 << 20
+"""A second thread downloads so much at a time."""
+
 RESERVE = 0.05
 """The share of a GPU's memory that is never spare. The allocator leaves gaps, and a later batch may be larger."""
 
@@ -92,7 +95,23 @@ def unlocked_downloads(tensors: Iterable[torch.Tensor]) -> Iterator[None]:
 
 
 def _download(storage: torch.UntypedStorage) -> torch.UntypedStorage:
-    return to_host(torch.empty(0, dtype=torch.uint8, device=storage.device).set_(storage)).untyped_storage()
+    values = torch.empty(0, dtype=torch.uint8, device=storage.device).set_(storage)
+    place = torch.empty(len(values), dtype=torch.uint8, device="cpu")
+    download_into(place, values)
+    return place.untyped_storage()
+
+
+def download_into(place: torch.Tensor, values: torch.Tensor) -> None:
+    """For a second thread. The values pass through pinned memory, because a download into other memory holds up the
+    script's own calls of CUDA."""
+    if values.device.type != "cuda" or not (values.is_contiguous() and place.is_contiguous()):
+        place.copy_(values)
+        return
+    length = PIECE_BYTES // values.element_size()
+    for target, piece in zip(torch.split(place.view(-1), length), torch.split(values.view(-1), length)):
+        pinned = piece.to("cpu", non_blocking=True)
+        synchronize([values.device])
+        target.copy_(pinned)
 
 
 def synchronize(devices: Iterable[torch.device]) -> None:

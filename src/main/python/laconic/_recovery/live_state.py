@@ -74,7 +74,7 @@ def write_shards(number: int) -> bool:
     shards = _shards.pop(number)
     with _device.own_streams(_device.devices_of(values for _, values in shards)):
         for place, values in shards:
-            place.copy_(values)
+            _device.download_into(place, values)
     return True
 
 
