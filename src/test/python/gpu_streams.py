@@ -10,6 +10,8 @@ import threading
 
 import torch
 
+from laconic._rounds import round_timer
+
 BACKWARD_TICKS, QUERY_TICKS = 2000, 100
 """A kernel takes one tick."""
 
@@ -76,6 +78,7 @@ class Event:
     def __init__(self, gpus):
         self._gpus, self._stream, self._tick = gpus, None, 0
         self.copies, self.seen = [], 0
+        self._time = 0.0  # at which the device comes to it
 
     def record(self, stream=None):
         self._gpus.ticks += 1
@@ -83,6 +86,12 @@ class Event:
         stream.copies = [each for each in stream.copies if not each.has_landed]
         self._tick, self.copies = self._gpus.ticks, list(stream.copies)
         self.seen = self._tick if stream.computes else stream.seen
+        self._time = round_timer.time.monotonic() + self._gpus.queued
+
+    def elapsed_time(self, end):
+        if not (self._is_done() and end._is_done()):
+            raise RuntimeError("Both events must be completed before calculating elapsed time.")
+        return 1000 * (end._time - self._time)
 
     def wait(self, stream=None):
         (stream or self._gpus.current_stream()).wait_event(self)

@@ -5,6 +5,7 @@
 
 import io
 import json
+from types import SimpleNamespace
 
 import numpy as np
 import pytest
@@ -20,6 +21,7 @@ from laconic import _device, doctor
 from laconic._exchange import transfer
 from laconic._exchange.buffers import SAMPLED_MAX, Buffers
 from laconic._recovery import checkpoint
+from laconic._rounds import round_timer
 from laconic._script import object_states
 
 
@@ -188,6 +190,17 @@ def test_the_steps_that_a_gpu_takes_while_an_answer_is_late_count_as_training(ne
     """
     run = steady(new_run, before=late.strip(), in_time=False, delay=1, workers=1)
     assert [(status["trained"], status["waited"]) for status in run.statuses[0][8:12]] == [(1.0, 2.0)] * 4
+
+
+@pytest.mark.parametrize(("pause", "lost"), [(0.5, 0.0), (1.5, 0.5)])
+def test_a_pause_costs_only_the_time_in_which_the_gpu_has_no_work(gpus, monkeypatch, pause, lost):
+    monkeypatch.setattr(round_timer, "time", SimpleNamespace(monotonic=lambda: gpus.now))
+    timer, gpus.queued = round_timer.RoundTimer(), 1.0
+    with timer.copying([torch.device("cuda", 0)]):
+        gpus.now, gpus.queued = pause, max(0, gpus.queued - pause)
+    gpus.synchronize()
+    times = timer.take()
+    assert (times["trained"], times["copied"], times["waited"]) == (1.0, lost, lost)
 
 
 def test_a_model_larger_than_the_limit_pins_only_the_limit(new_run):

@@ -123,6 +123,34 @@ def synchronize(devices: Iterable[torch.device]) -> None:
             getattr(torch, device.type).synchronize()
 
 
+class Interruption:
+    """Measures for how long Laconic keeps GPUs from the script's kernels, from now until `end`. It never waits.
+
+    A GPU first works off its queue, so it may lose far less time than the script's thread.
+    """
+
+    def __init__(self, devices: Iterable[torch.device]) -> None:
+        self._streams = [torch.cuda.current_stream(each) for each in devices]
+        self._begins, self._ends = self._marks(), list[torch.cuda.Event]()
+
+    @staticmethod
+    def can_measure(devices: Collection[torch.device]) -> bool:
+        """An event would spoil the script's capture of a graph."""
+        return can_stage(devices) and not torch.cuda.is_current_stream_capturing()
+
+    def _marks(self) -> list[torch.cuda.Event]:
+        return [each.record_event(torch.cuda.Event(enable_timing=True)) for each in self._streams]  # type: ignore[no-untyped-call]
+
+    def end(self) -> None:
+        self._ends = self._marks()
+
+    def seconds(self) -> float | None:
+        """Of the GPU that has lost the most. None until all have come to the end."""
+        if not all(each.query() for each in self._ends):  # type: ignore[no-untyped-call]
+            return None
+        return float(max(begin.elapsed_time(end) for begin, end in zip(self._begins, self._ends))) / 1000  # type: ignore[no-untyped-call]
+
+
 def to_host(tensor: torch.Tensor, copy: bool = False) -> torch.Tensor:
     """Waits for the device. Without `copy`, a tensor on the host is returned as it is."""
     return tensor.detach().clone() if copy and is_on_host(tensor) else tensor.detach().cpu()

@@ -318,7 +318,7 @@ class Rounds:
 
     @contextmanager
     def _copying(self) -> Iterator[None]:
-        with self._timer.counting("copied"), self._connection.reporting_errors():
+        with self._timer.copying(self._exchange.trained.devices()), self._connection.reporting_errors():
             yield
 
     def _write_report(self) -> Callable[[], tuple[Numbers, Numbers]]:
@@ -414,7 +414,7 @@ class Rounds:
         if self.turn != _turn(request):  # The new fragments need a whole turn.
             self.turn = _turn(request)
             self.unsent = self.unsent and self.fragments
-        with self._timer.counting("copied"):
+        with self._timer.copying(self._exchange.trained.devices()):
             if merges:
                 changed, bits = request["changed"], Bits(request.get("bits"))
                 if self.residual_check:
