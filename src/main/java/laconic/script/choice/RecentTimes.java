@@ -20,7 +20,10 @@ final class RecentTimes {
     private static final double HIDDEN_MAX = 3;
 
     /** So many rounds with more steps than planned show the lag. Their requests have also waited for a step's end, so the short waits count. */
-    private static final int LATE_ROUNDS = 4;
+    private static final int LATE_ROUNDS = 3;
+
+    /** The lag is that of the workers whose step takes at least this share of the slowest one. A faster worker waits less. */
+    private static final double SLOW = 0.8;
 
     private static final int RETAINED = 8 * ROUNDS;
 
@@ -57,9 +60,10 @@ final class RecentTimes {
                 .toList();
         double[] exchanges = known(LongStream.range(from, to)
                 .mapToDouble(round -> choice.overlaps() ? period(all, round) : exchange(all, round, onlyHost)));
-        double[] steps = typical(workers, times -> times.steps() == 0 ? Double.NaN : times.trained() / times.steps());
+        double[] steps = typical(workers, RecentTimes::step);
         double step = last(steps);
         double[] lags = known(workers.stream()
+                .filter(own -> typical(own.stream().mapToDouble(RecentTimes::step)) >= SLOW * step)
                 .flatMap(List::stream)
                 .filter(times -> times.steps() > choice.steps())
                 .mapToDouble(times -> Math.max(0, times.period() - times.exchange() - times.pause()) / step));
@@ -72,6 +76,10 @@ final class RecentTimes {
                 last(typical(workers, Times::pause)),
                 lags.length < LATE_ROUNDS ? -1 : (int) lags[lags.length / 4],
                 workers.stream().allMatch(own -> own.isEmpty() || own.getLast().steps() == 0));
+    }
+
+    private static double step(Times times) {
+        return times.steps() == 0 ? Double.NaN : times.trained() / times.steps();
     }
 
     /**
