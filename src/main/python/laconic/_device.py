@@ -148,7 +148,7 @@ class Interruption:
         """Of the GPU that has lost the most. None until all have come to the end."""
         if not all(each.query() for each in self._ends):  # type: ignore[no-untyped-call]
             return None
-        return float(max(begin.elapsed_time(end) for begin, end in zip(self._begins, self._ends))) / 1000  # type: ignore[no-untyped-call]
+        return float(max(begin.elapsed_time(end) for begin, end in zip(self._begins, self._ends))) / 1000
 
 
 def to_host(tensor: torch.Tensor, copy: bool = False) -> torch.Tensor:
