@@ -33,7 +33,7 @@ from rig.user import Command
 SCRIPT = Path(__file__).with_name("standin.py")
 LINK_MBIT = 100
 BITS_A_PARAMETER = 1.06
-TIMEOUT_SECONDS = 1200
+TIMEOUT_SECONDS = 600
 POLL_SECONDS = 0.1
 POLLS_A_SAMPLE = 5
 

@@ -12,6 +12,9 @@ def build(launcher: str) -> None:
 
 
 def token_in(printed: str) -> str:
-    """The token that a first machine has printed; empty until the whole token is there."""
-    found = re.search(r"LACONIC_TOKEN=(\S+) ", printed)
+    """The token that a first machine has printed; empty until the whole token is there.
+
+    A benchmark may compare with an earlier release, which prints the option.
+    """
+    found = re.search(r"(?:LACONIC_TOKEN=|--token )(lac\S+) ", printed)
     return found[1] if found else ""
