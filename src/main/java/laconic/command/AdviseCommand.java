@@ -336,7 +336,8 @@ final class AdviseCommand extends JsonCommand {
             out.println("fastest here: " + best.candidate.name() + ", " + best.seconds());
             if (!file.gossips() && any.trial().n() > 1 && dense.rounds().isPresent()) {
                 Link own = Link.of(file.network());
-                Forecast ring = dense.inRing(any.trial().n(), any.trial().dimension(), best.costs.gradient(), own);
+                Forecast ring = dense.inRing(
+                        any.trial().n(), any.trial().sharedProblem().dimension(), best.costs.gradient(), own);
                 out.println(
                         "an all-reduce of dense gradients, as PyTorch's DistributedDataParallel does it, would take "
                                 + time(ring.roundSeconds()) + " a round and " + time(ring.seconds())

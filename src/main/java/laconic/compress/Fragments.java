@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.function.LongFunction;
 import java.util.function.LongToIntFunction;
 import java.util.stream.IntStream;
-import laconic.math.Span;
+import laconic.math.ModelSpan;
 
 /**
  * Says which coordinates of the model a round carries. With R fragments, each slice of m coordinates is cut into pieces of ⌈m / R⌉, and
@@ -17,10 +17,10 @@ import laconic.math.Span;
  * @param turns k in each round, with the same rule
  * @param senders the other workers' uplinks are empty
  */
-public record Fragments(int[] bounds, LongToIntFunction count, LongToIntFunction turns, Senders senders) {
+public record Fragments(long[] bounds, LongToIntFunction count, LongToIntFunction turns, Senders senders) {
 
     /** Fragments that carry the whole model in every turn. */
-    public Fragments(int[] bounds, LongToIntFunction count) {
+    public Fragments(long[] bounds, LongToIntFunction count) {
         this(bounds, count, round -> 1, Senders.ALL);
     }
 
@@ -39,27 +39,27 @@ public record Fragments(int[] bounds, LongToIntFunction count, LongToIntFunction
     }
 
     /** The coordinates of a round, one span for each slice. A span is empty if the earlier pieces cover its slice. */
-    public List<Span> spans(long round) {
+    public List<ModelSpan> spans(long round) {
         return IntStream.range(0, bounds.length - 1)
                 .mapToObj(slice -> span(slice, round))
                 .toList();
     }
 
-    private Span span(int slice, long round) {
+    private ModelSpan span(int slice, long round) {
         int pieces = count.applyAsInt(round);
-        Span fragment = piece(new Span(bounds[slice], bounds[slice + 1]), pieces, round);
+        ModelSpan fragment = piece(new ModelSpan(bounds[slice], bounds[slice + 1]), pieces, round);
         return piece(fragment, turns.applyAsInt(round), Math.floorDiv(round, pieces));
     }
 
-    private static Span piece(Span whole, int pieces, long number) {
-        int length = whole.length();
+    private static ModelSpan piece(ModelSpan whole, int pieces, long number) {
+        long length = whole.length();
         long size = (length - 1) / pieces + 1;
         long from = Math.floorMod(number, pieces) * size;
-        return new Span((int) Math.min(length, from), (int) Math.min(length, from + size)).shifted(whole.from());
+        return new ModelSpan(whole.from() + Math.min(length, from), whole.from() + Math.min(length, from + size));
     }
 
     /** The slice that has a coordinate. */
-    public int sliceOf(int coordinate) {
+    public int sliceOf(long coordinate) {
         int slice = 0;
         while (bounds[slice + 1] <= coordinate) {
             slice++;
@@ -72,13 +72,10 @@ public record Fragments(int[] bounds, LongToIntFunction count, LongToIntFunction
      *
      * @param inner compresses these coordinates in each round
      */
-    public Compressor compressor(Span range, LongFunction<Compressor> inner) {
+    public Compressor compressor(ModelSpan range, LongFunction<Compressor> inner) {
         int slice = sliceOf(range.from());
         return new FragmentCompressor(
-                round -> {
-                    Span part = span(slice, round).and(range);
-                    return part.isEmpty() ? part : part.shifted(-range.from());
-                },
+                round -> span(slice, round).within(range),
                 inner,
                 worker -> round -> senders.includes(worker, round, pieces(round)));
     }

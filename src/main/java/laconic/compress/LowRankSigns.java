@@ -74,7 +74,7 @@ public record LowRankSigns(Tiling tiling, BlockSigns signs) implements Compresso
     /** Writes the tiles whose product is not zero. All workers draw the same numbers, so that equal updates stay equal for the split rule. */
     private List<LowRankPart.Product> factorise(
             float[] x, Span sent, FloatProductKernels kernels, Draw draw, Sink sink) {
-        List<Tiling.Tile> tiles = tiling.tiles(sent);
+        List<Tiling.Tile> tiles = tiling.tiles(sent.inModel(0));
         LowRankPart.Product[] found = new LowRankPart.Product[tiles.size()];
         Sink[] factors = new Sink[found.length];
         ParallelPasses.eachPart(found.length, sent.length(), k -> {

@@ -2,6 +2,8 @@ package laconic.compress;
 
 import java.util.ArrayList;
 import java.util.List;
+import laconic.math.ModelLayer;
+import laconic.math.ModelSpan;
 import laconic.math.Span;
 
 /**
@@ -11,7 +13,7 @@ import laconic.math.Span;
  * @param rank the most directions of a tile
  * @param matrices ascending. They may reach beyond the compressed vector at both ends
  */
-public record Tiling(int rank, List<Matrix> matrices) {
+public record Tiling(int rank, List<ModelLayer> matrices) {
 
     public static final int RANK_MAX = 8;
 
@@ -49,42 +51,43 @@ public record Tiling(int rank, List<Matrix> matrices) {
     }
 
     /** The tiling of a model with these layers. */
-    public static Tiling of(int rank, List<Matrix> layers) {
-        List<Matrix> matrices = layers.stream().filter(each -> each.rows > 1).toList();
-        return new Tiling(rank, entries(matrices) >= (1 - VECTORS_SHARE) * entries(layers) ? layers : matrices);
-    }
-
-    private static long entries(List<Matrix> layers) {
-        return layers.stream().mapToLong(each -> each.span().length()).sum();
+    public static Tiling of(int rank, List<ModelLayer> layers) {
+        List<ModelLayer> matrices =
+                layers.stream().filter(each -> each.rows() > 1).toList();
+        boolean hasFewVectors = ModelLayer.size(matrices) >= (1 - VECTORS_SHARE) * ModelLayer.size(layers);
+        return new Tiling(rank, hasFewVectors ? layers : matrices);
     }
 
     /** The tiling of a range, whose coordinates count from 0. */
-    public Tiling within(Span range) {
+    public Tiling within(ModelSpan range) {
         return new Tiling(
                 rank,
                 matrices.stream()
                         .filter(each -> !each.span().and(range).isEmpty())
-                        .map(each -> new Matrix(each.offset - range.from(), each.rows, each.columns))
+                        .map(each ->
+                                new ModelLayer(each.name(), each.offset() - range.from(), each.rows(), each.cols()))
                         .toList());
     }
 
     /** The most bits of the factors in a message with this span. */
-    public long bits(Span sent) {
-        return tiles(sent).stream()
+    public long bits(ModelSpan sent) {
+        return sent.pieces(ModelSpan.LONGEST_PIECE).stream()
+                .flatMap(piece -> tiles(piece).stream())
                 .mapToLong(tile -> tile.rank * tile.matrix.bits())
                 .sum();
     }
 
     /** The tiles of a message. Their coordinates count from the span's first. */
-    List<Tile> tiles(Span sent) {
+    List<Tile> tiles(ModelSpan sent) {
         List<Tile> tiles = new ArrayList<>();
-        for (Matrix layer : matrices) {
-            Span part = layer.span().and(sent);
-            Span rows = part.wholeRows(layer.offset, layer.columns);
-            if (layer.rows == 1 && !part.isEmpty()) {
-                tiles.add(new Tile(new Matrix(part.from() - sent.from(), 1, part.length()), 1));
+        for (ModelLayer layer : matrices) {
+            Span part = layer.span().within(sent);
+            Span rows = layer.wholeRowsIn(sent).within(sent);
+            if (layer.rows() == 1 && !part.isEmpty()) {
+                tiles.add(new Tile(new Matrix(part.from(), 1, part.length()), 1));
             } else if (!rows.isEmpty()) {
-                Matrix matrix = new Matrix(rows.from() - sent.from(), rows.length() / layer.columns, layer.columns);
+                int columns = (int) layer.cols();
+                Matrix matrix = new Matrix(rows.from(), rows.length() / columns, columns);
                 double bits = (double) matrix.bits() / rows.length();
                 if (bits <= BITS_OF_FIRST) {
                     tiles.add(new Tile(matrix, (int) Math.max(1, Math.min(rank, rank * BITS / bits))));

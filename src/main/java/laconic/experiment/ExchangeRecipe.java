@@ -8,7 +8,8 @@ import laconic.compress.Fragments;
 import laconic.compress.LowRankSigns;
 import laconic.compress.Tiling;
 import laconic.math.FloatProductKernels;
-import laconic.math.Span;
+import laconic.math.ModelLayer;
+import laconic.math.ModelSpan;
 import laconic.method.Aggregation;
 import laconic.method.DoubleSqueeze;
 import laconic.method.split.PeerRule;
@@ -16,7 +17,6 @@ import laconic.method.split.SplitRule;
 import laconic.objective.Layer;
 import laconic.replica.Stream;
 import laconic.script.choice.RoundSettings;
-import laconic.script.choice.UplinkFactors;
 
 /**
  * The part of a {@link Recipe} for runs with local steps: the compressor of each fragment, the residual's place, and the rule that combines the
@@ -33,8 +33,8 @@ record ExchangeRecipe(
         boolean isGossip,
         Fragments fragments,
         boolean roundsModel,
-        List<Layer> layers,
-        Span range) {
+        List<ModelLayer> layers,
+        ModelSpan range) {
 
     boolean hasFragments() {
         return fragments != null;
@@ -60,7 +60,7 @@ record ExchangeRecipe(
     PeerRule peerRule() {
         FloatProductKernels kernels =
                 recipe.isAutomatic() ? FloatProductKernels.of(recipe.dimension()) : FloatProductKernels.PLAIN;
-        return splits() ? new PeerRule(layers, recipe.n(), kernels) : null;
+        return splits() ? new PeerRule(layers.stream().map(Layer::of).toList(), recipe.n(), kernels) : null;
     }
 
     private boolean splits() {
@@ -89,7 +89,7 @@ record ExchangeRecipe(
     }
 
     Tiling tiling(int rank) {
-        return UplinkFactors.tiling(rank, layers).within(range);
+        return Tiling.of(rank, layers).within(range);
     }
 
     /** The split rule and gossip do not overshoot where workers agree, so a few large entries would stay in their residuals. */

@@ -16,9 +16,9 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import laconic.compress.Compressor;
 import laconic.compress.Wire;
+import laconic.math.ModelLayer;
 import laconic.math.SeededRandomness;
 import laconic.math.StartVector;
-import laconic.objective.Layer;
 import laconic.objective.Problem;
 import laconic.objective.RemoteObjective;
 import laconic.process.Modules;
@@ -167,9 +167,7 @@ public final class ProcessProblem {
             return new Problems.Made(problem(layers(s.get(LAYERS)), given), s);
         }
         int group = s.intOr(PROCESSES_PER_WORKER, 1);
-        int known = s.get(LAYERS) == null
-                ? 0
-                : layers(s.get(LAYERS)).stream().mapToInt(Layer::size).sum();
+        long known = s.get(LAYERS) == null ? 0 : ModelLayer.size(layers(s.get(LAYERS)));
         Script script = script(s, given.scripts()).inGroupsOf(group).inRun(given.evaluateEvery(), known);
         Path source = script.pinned(script.file());
         if (!Files.exists(source) || Files.isDirectory(source)) {
@@ -194,7 +192,7 @@ public final class ProcessProblem {
             String digest = digest(model, model.start());
             String configured = s.get(SampleKeys.DATA_DIGEST);
             // Releases up to f44fc60b have stored each matrix of a stack as one row.
-            List<Layer> layers =
+            List<ModelLayer> layers =
                     !loop || texts(model.layers()).equals(s.get(LAYERS)) ? model.layers() : model.unstacked();
             checkLayers(s, texts(layers));
             checkOwnData(s, model.ownData());
@@ -306,23 +304,23 @@ public final class ProcessProblem {
     /** @param root of an experiment whose run has begun */
     static long parameters(ConfigObject root) {
         List<String> texts = root.toConfig().getStringList(ExperimentKeys.PROBLEM.name() + "." + LAYERS.name());
-        return layers(texts).stream().mapToLong(Layer::size).sum();
+        return ModelLayer.size(layers(texts));
     }
 
-    private static List<String> texts(List<Layer> layers) {
+    private static List<String> texts(List<ModelLayer> layers) {
         return layers.stream()
                 .map(layer -> layer.name() + " " + layer.rows() + "x" + layer.cols())
                 .toList();
     }
 
-    private static List<Layer> layers(List<String> texts) {
-        List<Layer> layers = new ArrayList<>();
-        int offset = 0;
+    private static List<ModelLayer> layers(List<String> texts) {
+        List<ModelLayer> layers = new ArrayList<>();
+        long offset = 0;
         for (String text : texts) {
             int end = text.lastIndexOf(' ');
             String[] sizes = text.substring(end + 1).split("x");
-            Layer layer =
-                    new Layer(text.substring(0, end), offset, Integer.parseInt(sizes[0]), Integer.parseInt(sizes[1]));
+            ModelLayer layer =
+                    new ModelLayer(text.substring(0, end), offset, Long.parseLong(sizes[0]), Long.parseLong(sizes[1]));
             layers.add(layer);
             offset += layer.size();
         }
@@ -380,9 +378,10 @@ public final class ProcessProblem {
     }
 
     /** The trained vector is x − x⁰, so it starts at zero. */
-    private static Problem problem(List<Layer> layers, Problems.Given given) {
+    private static Problem problem(List<ModelLayer> layers, Problems.Given given) {
         RemoteObjective local = new RemoteObjective(layers);
-        return Problem.from(NAME, Collections.nCopies(given.workers(), local), new StartVector(local.dimension()));
+        return Problem.from(
+                NAME, Collections.nCopies(given.workers(), local), new StartVector(ModelLayer.size(layers)));
     }
 
     /** Applies the defaults for a script's model to keys that the file omits. */

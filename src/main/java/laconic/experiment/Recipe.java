@@ -11,6 +11,7 @@ import laconic.compress.Compressor;
 import laconic.compress.Fragments;
 import laconic.compress.LowRankSigns;
 import laconic.compress.Wire;
+import laconic.math.ModelLayer;
 import laconic.math.Span;
 import laconic.method.FragmentChoco;
 import laconic.method.Optimiser;
@@ -40,9 +41,9 @@ public final class Recipe {
 
     private boolean roundsModel;
     /** The problem's first coordinate in the whole model. */
-    private int offset;
+    private long offset;
     /** The layers of the whole model. */
-    private List<Layer> layers;
+    private List<ModelLayer> layers;
     /** Zero vectors by their length, which the parts of a model share. */
     private Map<Integer, double[]> zeros = new HashMap<>();
 
@@ -69,16 +70,16 @@ public final class Recipe {
         this.settings = settings;
         this.problem = problem;
         this.mixing = mixing;
-        layers = problem.layers();
+        layers = problem.modelLayers();
     }
 
     /** This configuration with all computed values, for the coordinates {@code from} … {@code to} − 1 of a problem. */
-    public Recipe of(Problem whole, int from, int to) {
+    public Recipe of(Problem whole, long from, long to) {
         Recipe recipe =
                 new Recipe(method, settings, whole.part(from, to), mixing, fraction, asynchronous, local, script);
         recipe.sendIn(fragments, roundsModel);
         recipe.offset = from;
-        recipe.layers = whole.layers();
+        recipe.layers = whole.modelLayers();
         recipe.zeros = zeros;
         return recipe;
     }
@@ -164,7 +165,7 @@ public final class Recipe {
                 fragments,
                 roundsModel,
                 layers,
-                Span.all(problem.dimension()).shifted(offset));
+                Span.all(problem.dimension()).inModel(offset));
     }
 
     int dimension() {

@@ -66,7 +66,7 @@ public final class SliceRules {
     }
 
     /** Replaces {@code slice-parts = auto} by a number. One part leaves no key, so that earlier releases can read the experiment. */
-    public static Experiment withParts(Experiment experiment, int dimension) {
+    public static Experiment withParts(Experiment experiment, long dimension) {
         Long given = experiment.settings().get(ExperimentKeys.SLICE_PARTS);
         if (given == null || given > 1) {
             return experiment;
@@ -81,7 +81,7 @@ public final class SliceRules {
     }
 
     /** Refuses more slices than the model has coordinates. */
-    public static void checkDimension(Experiment experiment, int dimension) {
+    public static void checkDimension(Experiment experiment, long dimension) {
         if (experiment.slices() > dimension) {
             String asks = experiment.settings().given(ExperimentKeys.SLICE_SHARES) ? "has more slices" : "is more";
             throw refuseSlices(experiment.settings(), asks + " than the " + dimension + " coordinates");

@@ -15,7 +15,7 @@ public class FloatProductKernels {
     FloatProductKernels() {}
 
     /** The kernels to use for a vector of this length. */
-    public static FloatProductKernels of(int length) {
+    public static FloatProductKernels of(long length) {
         return length >= Simd.LENGTH_MIN ? Simd.FLOAT_PRODUCTS : PLAIN;
     }
 

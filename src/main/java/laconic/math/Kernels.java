@@ -73,7 +73,7 @@ public interface Kernels {
     }
 
     /** The kernels to use for a vector of this length. */
-    static Kernels of(int length) {
+    static Kernels of(long length) {
         return length >= Simd.LENGTH_MIN ? wide() : PLAIN;
     }
 

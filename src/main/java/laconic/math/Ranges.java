@@ -12,16 +12,16 @@ public final class Ranges {
     /** Gets the coordinates {@code at} … {@code at + count} − 1 of the vector, which {@code array} has from {@code from} on. */
     @FunctionalInterface
     public interface Visitor {
-        void visit(double[] array, int from, int count, int at);
+        void visit(double[] array, int from, int count, long at);
     }
 
     private final StateVector[] ranges;
     /** Range k has the coordinates from bounds[k] to bounds[k + 1]. */
-    private final int[] bounds;
+    private final long[] bounds;
 
     private Ranges(StateVector[] ranges) {
         this.ranges = ranges;
-        bounds = new int[ranges.length + 1];
+        bounds = new long[ranges.length + 1];
         for (int k = 0; k < ranges.length; k++) {
             bounds[k + 1] = bounds[k] + ranges[k].length();
         }
@@ -40,7 +40,7 @@ public final class Ranges {
         return of(vectors.stream().flatMap(each -> Arrays.stream(each.ranges)).toList());
     }
 
-    public int length() {
+    public long length() {
         return bounds[ranges.length];
     }
 
@@ -53,63 +53,76 @@ public final class Ranges {
         if (ranges.length == 1) {
             return ranges[0].doubles();
         }
-        double[] whole = new double[length()];
-        each(0, whole.length, (array, from, count, at) -> System.arraycopy(array, from, whole, at, count));
+        double[] whole = new double[Math.toIntExact(length())];
+        each(0, whole.length, (array, from, count, at) -> System.arraycopy(array, from, whole, (int) at, count));
         return whole;
     }
 
-    /** Visits the coordinates {@code from} … {@code to} − 1 in their order. */
-    public void each(int from, int to, Visitor visitor) {
-        for (int k = rangeOf(from); bounds[k] < to; k++) {
-            int offset = bounds[k];
-            ranges[k].each(
-                    Math.max(from, offset) - offset,
-                    Math.min(to, bounds[k + 1]) - offset,
-                    (array, first, count, at) -> visitor.visit(array, first, count, offset + at));
+    /** Work on {@code count} entries of a range from {@code first} on. The range begins at the coordinate {@code offset}. */
+    private interface Piece {
+        void of(StateVector range, int first, int count, long offset);
+    }
+
+    private void eachPiece(long from, long to, Piece piece) {
+        int found = Arrays.binarySearch(bounds, from);
+        for (int k = found < 0 ? -found - 2 : found; bounds[k] < to; k++) {
+            long first = Math.max(from, bounds[k]);
+            piece.of(ranges[k], (int) (first - bounds[k]), (int) (Math.min(to, bounds[k + 1]) - first), bounds[k]);
         }
     }
 
-    private int rangeOf(int coordinate) {
-        int found = Arrays.binarySearch(bounds, coordinate);
-        return found < 0 ? -found - 2 : found;
+    /** Visits the coordinates {@code from} … {@code to} − 1 in their order. */
+    public void each(long from, long to, Visitor visitor) {
+        eachPiece(
+                from,
+                to,
+                (range, first, count, offset) -> range.each(
+                        first,
+                        first + count,
+                        (array, index, some, at) -> visitor.visit(array, index, some, offset + at)));
     }
 
     /** As {@link StateVector#read(int, int, float[], int)}. */
-    public void read(int from, int count, float[] into, int at) {
-        for (int k = rangeOf(from); bounds[k] < from + count; k++) {
-            int first = Math.max(from, bounds[k]);
-            ranges[k].read(first - bounds[k], Math.min(from + count, bounds[k + 1]) - first, into, at + first - from);
-        }
+    public void read(long from, int count, float[] into, int at) {
+        eachPiece(
+                from,
+                from + count,
+                (range, first, some, offset) -> range.read(first, some, into, at + (int) (offset + first - from)));
     }
 
     /** Adds such coordinates of a packed vector to {@code into}. */
-    public void addTo(int from, int count, float[] into, int at) {
-        for (int k = rangeOf(from); bounds[k] < from + count; k++) {
-            int first = Math.max(from, bounds[k]);
-            int some = Math.min(from + count, bounds[k + 1]) - first;
-            FloatProductKernels.of(length())
-                    .add(1, ranges[k].floats(), first - bounds[k], some, into, at + first - from);
-        }
+    public void addTo(long from, int count, float[] into, int at) {
+        FloatProductKernels kernels = FloatProductKernels.of(length());
+        eachPiece(
+                from,
+                from + count,
+                (range, first, some, offset) ->
+                        kernels.add(1, range.floats(), first, some, into, at + (int) (offset + first - from)));
     }
 
     /** The coordinates {@code from} … {@code to} − 1, rounded to float32. */
-    public float[] floats(int from, int to) {
-        float[] floats = new float[to - from];
+    public float[] floats(long from, long to) {
+        float[] floats = new float[Math.toIntExact(to - from)];
         read(from, floats.length, floats, 0);
         return floats;
     }
 
     /** What this vector adds to {@link Vectors#digest(double[])} of a longer one, in which it begins at {@code offset}. */
-    public long digest(int offset) {
-        return ParallelPasses.sum(length(), (start, end) -> {
-            long[] sum = {0};
-            each(start, end, (array, from, count, at) -> {
-                for (int j = 0; j < count; j++) {
-                    sum[0] += Vectors.digest(array[from + j], offset + at + j);
-                }
-            });
-            return sum[0];
+    public long digest(long offset) {
+        return ModelSpan.all(length()).pieces(ModelSpan.LONGEST_PIECE).stream()
+                .mapToLong(piece -> ParallelPasses.sum(
+                        (int) piece.length(), (start, end) -> digest(piece.from() + start, piece.from() + end, offset)))
+                .sum();
+    }
+
+    private long digest(long start, long end, long offset) {
+        long[] sum = {0};
+        each(start, end, (array, from, count, at) -> {
+            for (int j = 0; j < count; j++) {
+                sum[0] += Vectors.digest(array[from + j], offset + at + j);
+            }
         });
+        return sum[0];
     }
 
     @Override
@@ -119,7 +132,7 @@ public final class Ranges {
 
     @Override
     public int hashCode() {
-        return length();
+        return Long.hashCode(length());
     }
 
     @Override

@@ -1,10 +1,6 @@
 package laconic.math;
 
-import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.List;
-
-/** The consecutive coordinates {@code from} … {@code to} − 1 of a vector. */
+/** The consecutive coordinates {@code from} … {@code to} − 1 of an array, or of one range of a model. */
 public record Span(int from, int to) {
 
     public static final Span EMPTY = new Span(0, 0);
@@ -12,20 +8,6 @@ public record Span(int from, int to) {
     /** All coordinates of a vector. */
     public static Span all(int length) {
         return new Span(0, length);
-    }
-
-    /** The coordinates of any of these spans, in ascending spans that do not overlap. */
-    public static List<Span> union(List<Span> spans) {
-        List<Span> union = new ArrayList<>();
-        for (Span next :
-                spans.stream().sorted(Comparator.comparingInt(Span::from)).toList()) {
-            if (!union.isEmpty() && next.from < union.getLast().to) {
-                union.add(union.removeLast().hull(next));
-            } else if (!next.isEmpty()) {
-                union.add(next);
-            }
-        }
-        return union;
     }
 
     public int length() {
@@ -38,6 +20,11 @@ public record Span(int from, int to) {
 
     public Span shifted(int by) {
         return new Span(from + by, to + by);
+    }
+
+    /** These coordinates in the whole model, if their range begins at {@code offset}. */
+    public ModelSpan inModel(long offset) {
+        return new ModelSpan(offset + from, offset + to);
     }
 
     /** The coordinates that are in both spans. */

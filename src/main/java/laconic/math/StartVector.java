@@ -5,7 +5,7 @@ import java.util.Arrays;
 /** An immutable initial vector, such as a run's initial model; all zeros take no memory. */
 public final class StartVector {
 
-    private final int length;
+    private final long length;
     /** Null for zeros. */
     private final double[] entries;
 
@@ -16,7 +16,7 @@ public final class StartVector {
     }
 
     /** A vector of {@code length} zeros. */
-    public StartVector(int length) {
+    public StartVector(long length) {
         this.length = length;
         entries = null;
     }
@@ -35,17 +35,25 @@ public final class StartVector {
         return entries == null;
     }
 
-    public int length() {
+    /** A script's model may have more than 2³¹ entries. */
+    public long size() {
         return length;
+    }
+
+    /** The {@link #size} of a vector that fits an array. */
+    public int length() {
+        return Math.toIntExact(length);
     }
 
     /** A copy, to be written to. */
     public double[] vector() {
-        return entries == null ? new double[length] : entries.clone();
+        return entries == null ? new double[length()] : entries.clone();
     }
 
     /** The coordinates {@code from} … {@code to} − 1. */
-    public StartVector part(int from, int to) {
-        return entries == null ? new StartVector(to - from) : new StartVector(Arrays.copyOfRange(entries, from, to));
+    public StartVector part(long from, long to) {
+        return entries == null
+                ? new StartVector(to - from)
+                : new StartVector(Arrays.copyOfRange(entries, (int) from, (int) to));
     }
 }

@@ -6,6 +6,12 @@ public final class StateVector {
     /** So many widened entries fit the processor's first-level cache. */
     static final int BLOCK = 2048;
 
+    /** Gets the entries {@code at} … {@code at + count} − 1 of the vector, which {@code array} has from {@code from} on. */
+    @FunctionalInterface
+    public interface Visitor {
+        void visit(double[] array, int from, int count, int at);
+    }
+
     private final double[] wide;
     private final float[] packed;
     private boolean isSavedWide;
@@ -128,7 +134,7 @@ public final class StateVector {
     }
 
     /** Visits the entries {@code from} … {@code to} − 1 in their order. */
-    void each(int from, int to, Ranges.Visitor visitor) {
+    void each(int from, int to, Visitor visitor) {
         if (!isPacked()) {
             visitor.visit(wide, from, to - from, from);
             return;
@@ -157,7 +163,7 @@ public final class StateVector {
     }
 
     /** Lets a visitor change the entries of a span, on all cores. Its blocks are counted from the span's start. */
-    public void change(Span span, Ranges.Visitor visitor) {
+    public void change(Span span, Visitor visitor) {
         ParallelPasses.each(
                 span.length(),
                 (start, end) -> each(span.from() + start, span.from() + end, (array, from, count, at) -> {

@@ -316,7 +316,7 @@ public final class Vectors {
     }
 
     /** The part of {@link #digest(double[])} that a value at position j adds. */
-    public static long digest(double value, int j) {
+    public static long digest(double value, long j) {
         return SeededRandomness.mix(Double.doubleToRawLongBits(value) + (j + 1) * GAMMA);
     }
 }

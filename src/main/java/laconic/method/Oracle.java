@@ -18,40 +18,50 @@ public interface Oracle {
     /** A finite gradient that is read range by range. It stays valid until its step is settled. */
     @FunctionalInterface
     interface Gradient extends FloatSource {
-        /** Fills {@code into} with the coordinates from {@code from} on. */
-        void read(int from, double[] into);
+        /** As {@link FloatSource}, for a model of any size. */
+        @FunctionalInterface
+        interface Narrow {
+            void read(long from, int count, float[] into, int at);
+        }
 
-        @Override
-        default void read(int from, int count, float[] into, int at) {
+        /** Fills {@code into} with the coordinates from {@code from} on. */
+        void read(long from, double[] into);
+
+        default void readNarrow(long from, int count, float[] into, int at) {
             double[] wide = new double[count];
             read(from, wide);
             StateVector.of(wide).read(0, count, into, at);
         }
 
+        @Override
+        default void read(int from, int count, float[] into, int at) {
+            readNarrow(from, count, into, at);
+        }
+
         /** A view of the coordinates from {@code offset} on. */
-        default Gradient from(int offset) {
+        default Gradient from(long offset) {
             return of(
                     (from, into) -> read(offset + from, into),
-                    (from, count, into, at) -> read(offset + from, count, into, at));
+                    (from, count, into, at) -> readNarrow(offset + from, count, into, at));
         }
 
         /** A gradient that has a faster way to its values in float32. */
-        static Gradient of(Gradient wide, FloatSource narrow) {
+        static Gradient of(Gradient wide, Narrow narrow) {
             return new Gradient() {
                 @Override
-                public void read(int from, double[] into) {
+                public void read(long from, double[] into) {
                     wide.read(from, into);
                 }
 
                 @Override
-                public void read(int from, int count, float[] into, int at) {
+                public void readNarrow(long from, int count, float[] into, int at) {
                     narrow.read(from, count, into, at);
                 }
             };
         }
 
         static Gradient of(double[] whole) {
-            return (from, into) -> System.arraycopy(whole, from, into, 0, into.length);
+            return (from, into) -> System.arraycopy(whole, (int) from, into, 0, into.length);
         }
     }
 
@@ -79,7 +89,7 @@ public interface Oracle {
 
     /** The gradient at a point in ranges. The point must stay unchanged until the step is settled. */
     default Gradient gradient(Ranges x) {
-        double[] whole = new double[x.length()];
+        double[] whole = new double[Math.toIntExact(x.length())];
         gradient(x.whole(), whole);
         return Gradient.of(whole);
     }

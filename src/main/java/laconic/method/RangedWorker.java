@@ -84,7 +84,7 @@ final class RangedWorker implements ServerMethod.WorkerHalf {
         newest = null;
         gradient = null;
         List<StateVector> point = new ArrayList<>();
-        int offset = 0;
+        long offset = 0;
         for (Range range : ranges) {
             range.offset = offset;
             range.addPoint(point);
@@ -101,7 +101,7 @@ final class RangedWorker implements ServerMethod.WorkerHalf {
         private final int index;
         private final List<Proposal> uplinks = new ArrayList<>();
         private ServerMethod.WorkerHalf half;
-        private int offset;
+        private long offset;
         private int locals;
 
         Range(int index) {

@@ -6,6 +6,7 @@ import laconic.compress.Payload;
 import laconic.compress.coding.DecodeException;
 import laconic.compress.coding.StateReader;
 import laconic.compress.coding.StateWriter;
+import laconic.math.ModelSpan;
 import laconic.math.Ranges;
 import laconic.math.Span;
 import laconic.math.StateVector;
@@ -35,7 +36,7 @@ public interface Gradients extends NodeFuture {
      * @return for each slice, the coordinates of the next round that the gradient will have; empty if that round needs its own gradient.
      *     They stay readable until the next gradient is requested, but for those that {@link #beforeChange} announces
      */
-    default List<Span> serve(boolean thisRound, boolean nextRound) {
+    default List<ModelSpan> serve(boolean thisRound, boolean nextRound) {
         return List.of();
     }
 
@@ -57,7 +58,7 @@ public interface Gradients extends NodeFuture {
      * @throws NonFiniteException if the gradient has an infinity or NaN
      */
     default Oracle.Gradient gradient(Ranges x) {
-        double[] whole = new double[x.length()];
+        double[] whole = new double[Math.toIntExact(x.length())];
         if (!gradient(x.whole(), whole)) {
             return null;
         }
@@ -81,10 +82,10 @@ public interface Gradients extends NodeFuture {
      * @param span the coordinates, counted within the range
      * @param counted the payload that the server has counted; null for none
      */
-    default void beforeChange(int offset, StateVector x, Span span, Payload counted) {}
+    default void beforeChange(long offset, StateVector x, Span span, Payload counted) {}
 
     /** The same before x += rate · increment. To read x during a later range's call, first use {@link StateVector#finishChange}. */
-    default void beforeAdding(int offset, StateVector x, Payload increment, double rate) {
+    default void beforeAdding(long offset, StateVector x, Payload increment, double rate) {
         beforeChange(offset, x, increment.span(), null);
     }
 

@@ -5,6 +5,7 @@ import laconic.compress.Payload;
 import laconic.compress.coding.DecodeException;
 import laconic.compress.coding.StateReader;
 import laconic.compress.coding.StateWriter;
+import laconic.math.ModelSpan;
 import laconic.math.Span;
 import laconic.math.StateVector;
 
@@ -23,7 +24,7 @@ public abstract class WatchedGradients implements Gradients {
     }
 
     @Override
-    public List<Span> serve(boolean thisRound, boolean nextRound) {
+    public List<ModelSpan> serve(boolean thisRound, boolean nextRound) {
         return source.serve(thisRound, nextRound);
     }
 
@@ -53,12 +54,12 @@ public abstract class WatchedGradients implements Gradients {
     }
 
     @Override
-    public void beforeChange(int offset, StateVector x, Span span, Payload counted) {
+    public void beforeChange(long offset, StateVector x, Span span, Payload counted) {
         source.beforeChange(offset, x, span, counted);
     }
 
     @Override
-    public void beforeAdding(int offset, StateVector x, Payload increment, double rate) {
+    public void beforeAdding(long offset, StateVector x, Payload increment, double rate) {
         source.beforeAdding(offset, x, increment, rate);
     }
 

@@ -6,6 +6,9 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import laconic.math.ModelLayer;
+import laconic.math.ModelSpan;
+import laconic.math.Span;
 import laconic.math.StartVector;
 import laconic.math.Vectors;
 
@@ -27,6 +30,7 @@ public final class Problem {
     private final Accuracy accuracy;
     private final Data data;
     private final Constants constants;
+    private final long size;
 
     private Problem(
             String type, List<Objective> locals, double[] weights, StartVector[] starts, Accuracy accuracy, Data data) {
@@ -42,14 +46,17 @@ public final class Problem {
         this.accuracy = accuracy;
         this.data = data;
         this.constants = new Constants(terms);
-        int d = dimension();
+        size = sizeOf(locals.getFirst());
         for (int i = 0; i < locals.size(); i++) {
-            if (locals.get(i).dimension() != d || origin(i).length() != d) {
-                throw new IllegalArgumentException(
-                        "worker " + i + " has f of " + locals.get(i).dimension() + " and x^0 of "
-                                + origin(i).length() + " coordinates, worker 0 has f of " + d);
+            if (sizeOf(locals.get(i)) != size || origin(i).size() != size) {
+                throw new IllegalArgumentException("worker " + i + " has f of " + sizeOf(locals.get(i)) + " and x^0 of "
+                        + origin(i).size() + " coordinates, worker 0 has f of " + size);
             }
         }
+    }
+
+    private static long sizeOf(Objective local) {
+        return local instanceof RemoteObjective remote ? ModelLayer.size(remote.modelLayers()) : local.dimension();
     }
 
     /**
@@ -69,13 +76,12 @@ public final class Problem {
     }
 
     /** The shape and start of the coordinates {@code from} … {@code to} − 1, as a problem without data or constants. */
-    public Problem part(int from, int to) {
-        List<Layer> layers = new ArrayList<>();
-        for (Layer layer : layers()) {
-            int begin = Math.max(from, layer.offset());
-            int end = Math.min(to, layer.offset() + layer.size());
-            if (begin < end) {
-                layers.add(new Layer(layer.name(), begin - from, 1, end - begin));
+    public Problem part(long from, long to) {
+        List<ModelLayer> layers = new ArrayList<>();
+        for (ModelLayer layer : modelLayers()) {
+            Span span = layer.span().within(new ModelSpan(from, to));
+            if (!span.isEmpty()) {
+                layers.add(new ModelLayer(layer.name(), span.from(), 1, span.length()));
             }
         }
         return from(type, Collections.nCopies(n(), new RemoteObjective(layers)), starts[0].part(from, to));
@@ -149,9 +155,21 @@ public final class Problem {
         return locals.size();
     }
 
-    /** The number of coordinates d. */
+    /** The number of coordinates d. A script's model may have more than 2³¹. */
+    public long size() {
+        return size;
+    }
+
+    /** The {@link #size} of a model that fits an array. */
     public int dimension() {
-        return locals.get(0).dimension();
+        return Math.toIntExact(size);
+    }
+
+    /** The {@link #layers} of a model of any size. */
+    public List<ModelLayer> modelLayers() {
+        return locals.getFirst() instanceof RemoteObjective remote
+                ? remote.modelLayers()
+                : layers().stream().map(Layer::inModel).toList();
     }
 
     /** The parts of x in their order, without gaps: the layers of a network, else one vector. */

@@ -1,14 +1,19 @@
 package laconic.objective;
 
 import java.util.List;
+import laconic.math.ModelLayer;
 
 /** A placeholder for a loss function that only its own node can compute; it knows the model's layers and nothing else. */
-public record RemoteObjective(List<Layer> layers) implements Objective {
+public record RemoteObjective(List<ModelLayer> modelLayers) implements Objective {
 
     @Override
     public int dimension() {
-        Layer last = layers.getLast();
-        return last.offset() + last.size();
+        return Math.toIntExact(ModelLayer.size(modelLayers));
+    }
+
+    @Override
+    public List<Layer> layers() {
+        return modelLayers.stream().map(Layer::of).toList();
     }
 
     @Override

@@ -116,9 +116,9 @@ public record Script(
      * @param evaluateEvery the loop sends its large buffers in the rounds that are evaluated
      * @param dimension of a run that has begun, else 0. Release 024cb729 counted an EMA's parameters in it
      */
-    public Script inRun(long evaluateEvery, int dimension) {
+    public Script inRun(long evaluateEvery, long dimension) {
         String every = Long.toString(evaluateEvery);
-        return with(Map.of("LACONIC_EVALUATE_EVERY", every, "LACONIC_DIMENSION", Integer.toString(dimension)));
+        return with(Map.of("LACONIC_EVALUATE_EVERY", every, "LACONIC_DIMENSION", Long.toString(dimension)));
     }
 
     public int groupSize() {

@@ -18,6 +18,7 @@ import laconic.experiment.Experiment;
 import laconic.experiment.LocalConfig;
 import laconic.experiment.trial.Trial;
 import laconic.job.training.ExperimentOptions;
+import laconic.math.ModelLayer;
 import laconic.node.ForwardingOutbox;
 import laconic.node.Message;
 import laconic.node.Node;
@@ -25,7 +26,6 @@ import laconic.node.NodeFactory;
 import laconic.node.Outbox;
 import laconic.node.Report;
 import laconic.node.Timer;
-import laconic.objective.Layer;
 import laconic.simulator.PlainLoop;
 import laconic.simulator.Simulation;
 import org.assertj.core.data.Offset;
@@ -249,7 +249,7 @@ class UnequalSlicesTest {
         assertThat(experiment.isAutomatic()).isTrue();
         assertThat(experiment.slices()).isEqualTo(slices);
         assertThat(LocalConfig.rounds(experiment)
-                        .automatic(List.of(new Layer("w", 0, 1, 40 * 1024)), false)
+                        .automatic(List.of(new ModelLayer("w", 0, 1, 40 * 1024)), false)
                         .fragments(0))
                 .isEqualTo(fragments);
         assertThat(Experiment.parse(experiment.text(), "stored", directory, List.of())

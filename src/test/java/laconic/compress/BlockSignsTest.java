@@ -9,6 +9,7 @@ import java.util.Random;
 import java.util.stream.IntStream;
 import laconic.compress.coding.DecodeException;
 import laconic.math.Draw;
+import laconic.math.ModelSpan;
 import laconic.math.Purpose;
 import laconic.math.Ranges;
 import laconic.math.SeededRandomness;
@@ -77,8 +78,8 @@ public class BlockSignsTest {
         double[] expected = new double[x.length];
         System.arraycopy(values(sent(new BlockSigns(2), Arrays.copyOfRange(x, 667, 1334), 0)), 0, expected, 667, 667);
         x[0] = Double.NaN;
-        Compressor fragment =
-                new Fragments(new int[] {0, 2000}, round -> 3).compressor(Span.all(2000), round -> new BlockSigns(2));
+        Compressor fragment = new Fragments(new long[] {0, 2000}, round -> 3)
+                .compressor(ModelSpan.all(2000), round -> new BlockSigns(2));
 
         Payload payload = sent(fragment, x, 4);
 
@@ -161,8 +162,8 @@ public class BlockSignsTest {
     @CsvSource({"1, 1, 1", "1, -1, 1", "1, -1, 3", "1, 0.7, 1", "2, -1, 3"})
     public void aSumInFloat32IsTheFloat64SumRounded(int bits, double rate, int fragments) throws DecodeException {
         double[] x = uneven();
-        Compressor fragment = new Fragments(new int[] {0, x.length}, round -> fragments)
-                .compressor(Span.all(x.length), round -> new BlockSigns(bits, true));
+        Compressor fragment = new Fragments(new long[] {0, x.length}, round -> fragments)
+                .compressor(ModelSpan.all(x.length), round -> new BlockSigns(bits, true));
         Payload payload = sent(fragment, x, 1);
         double[] wide = Arrays.stream(x).map(value -> (float) (1000 * value)).toArray();
         float[] narrow = new float[x.length];

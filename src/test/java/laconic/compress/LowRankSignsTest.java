@@ -7,9 +7,10 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
-import laconic.compress.Tiling.Matrix;
 import laconic.compress.coding.DecodeException;
 import laconic.math.Draw;
+import laconic.math.ModelLayer;
+import laconic.math.ModelSpan;
 import laconic.math.Purpose;
 import laconic.math.SeededRandomness;
 import laconic.math.Span;
@@ -28,7 +29,7 @@ public class LowRankSignsTest {
 
     private final Random random = new Random(1);
 
-    private static Compressor compressor(int bits, Matrix... layers) {
+    private static Compressor compressor(int bits, ModelLayer... layers) {
         return new LowRankSigns(new Tiling(4, List.of(layers)), new BlockSigns(bits, true));
     }
 
@@ -95,7 +96,7 @@ public class LowRankSignsTest {
             double[] right = noise(columns);
             Arrays.setAll(x, j -> x[j] + Math.sqrt(10.0 / rank) * left[j / columns] * right[j % columns]);
         }
-        Tiling tiling = new Tiling(rank < 4 ? 4 : 8, List.of(new Matrix(0, rows, columns)));
+        Tiling tiling = new Tiling(rank < 4 ? 4 : 8, List.of(new ModelLayer("w", 0, rows, columns)));
         double ofNoise = 1 - 2 / Math.PI;
 
         assertThat(meanSquaredError(sent(new LowRankSigns(tiling, new BlockSigns(1)), x), x))
@@ -107,7 +108,7 @@ public class LowRankSignsTest {
     @ParameterizedTest
     @CsvSource({"-50", "50"})
     void theFactorsDoNotDependOnTheScale(int exponent) throws DecodeException {
-        Compressor compressor = compressor(1, new Matrix(0, 100, 120));
+        Compressor compressor = compressor(1, new ModelLayer("w", 0, 100, 120));
         double[] x = noise(100 * 120);
         double[] expected = values(sent(compressor, x));
         Vectors.scale(Math.scalb(1.0, exponent), x);
@@ -120,7 +121,7 @@ public class LowRankSignsTest {
     @ParameterizedTest
     @CsvSource({"768, 4, 816", "64, 4, 442", "32, 2, 426", "8, 1, 414", "3, 0, 0"})
     void theRankFollowsTheRowsOfAFragment(int rows, int rank, int bytesOfDirection) throws DecodeException {
-        Matrix layer = new Matrix(-100, 800, 768);
+        ModelLayer layer = new ModelLayer("w", -100, 800, 768);
         Span span = new Span(600, 700 + rows * 768);
         double[] x = noise(span.to() + 1);
 
@@ -128,7 +129,7 @@ public class LowRankSignsTest {
         Payload signs = sent(new FragmentCompressor(round -> span, round -> new BlockSigns(1)), x);
 
         assertThat(both.span()).isEqualTo(span);
-        assertThat(new Tiling(4, List.of(layer)).bits(span)).isEqualTo(8L * rank * bytesOfDirection);
+        assertThat(new Tiling(4, List.of(layer)).bits(span.inModel(0))).isEqualTo(8L * rank * bytesOfDirection);
         assertThat(both.bytes().length - signs.bytes().length - rank * bytesOfDirection)
                 .as("the heads")
                 .isBetween(0, 7);
@@ -137,11 +138,11 @@ public class LowRankSignsTest {
 
     @Test
     void vectorsGetFactorsOnlyIfTheyAreASmallPartOfTheModel() {
-        Matrix bias = new Matrix(0, 1, 64);
+        ModelLayer bias = new ModelLayer("w", 0, 1, 64);
 
-        assertThat(Tiling.of(4, List.of(bias, new Matrix(64, 64, 64))).bits(Span.all(64)))
+        assertThat(Tiling.of(4, List.of(bias, new ModelLayer("w", 64, 64, 64))).bits(ModelSpan.all(64)))
                 .isEqualTo(8 * (34 + 3));
-        assertThat(Tiling.of(4, List.of(bias, new Matrix(64, 8, 8))).bits(Span.all(64)))
+        assertThat(Tiling.of(4, List.of(bias, new ModelLayer("w", 64, 8, 8))).bits(ModelSpan.all(64)))
                 .isZero();
     }
 
@@ -150,7 +151,7 @@ public class LowRankSignsTest {
         double[] x = new double[120 * 130];
         Arrays.setAll(x, j -> j / 130 % 3 == 0 || j % 130 == 7 ? 0 : random.nextGaussian());
 
-        double[] v = values(sent(compressor(2, new Matrix(0, 120, 130)), x));
+        double[] v = values(sent(compressor(2, new ModelLayer("w", 0, 120, 130)), x));
 
         Arrays.setAll(v, j -> x[j] == 0 ? Math.abs(v[j]) : 0);
         assertThat(v).containsOnly(0);
@@ -160,7 +161,8 @@ public class LowRankSignsTest {
     @Test
     void workersWithEqualUpdatesSendEqualBytes() {
         double[] x = noise(900);
-        Compressor.Encoder encoder = compressor(1, new Matrix(0, 30, 30)).encoder(900, Wire.FLOAT32);
+        Compressor.Encoder encoder =
+                compressor(1, new ModelLayer("w", 0, 30, 30)).encoder(900, Wire.FLOAT32);
 
         assertThat(encoder.encode(x, new SeededRandomness(1, 2).draw(Purpose.UP, 1, 0)))
                 .isEqualTo(encoder.encode(x, DRAW));
@@ -169,8 +171,11 @@ public class LowRankSignsTest {
     /** {@code WideKernelsTest} repeats this test in a JVM in which the long vector has the SIMD kernels. */
     @Test
     public void aFragmentOfALongVectorHasTheBitsOfAShortVectorAlsoInParts() throws DecodeException {
-        Compressor compressor =
-                compressor(2, new Matrix(3, 131, 203), new Matrix(27_000, 1, 77), new Matrix(28_000, 41, 333));
+        Compressor compressor = compressor(
+                2,
+                new ModelLayer("w", 3, 131, 203),
+                new ModelLayer("w", 27_000, 1, 77),
+                new ModelLayer("w", 28_000, 41, 333));
         double[] x = noise(70_000);
         double[] expected = Arrays.copyOf(values(sent(compressor, Arrays.copyOf(x, 50_000))), x.length);
         Arrays.fill(x, 50_000, x.length, 0);

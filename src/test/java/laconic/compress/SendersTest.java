@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.function.LongFunction;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import laconic.math.ModelSpan;
 import laconic.math.Span;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -28,8 +29,8 @@ class SendersTest {
     void theShareSendsAndEachWorkerSendsEverythingInAnyPeriod(
             double share, int workers, int count, int pieces, int turns) {
         Fragments fragments =
-                new Fragments(new int[] {0, DIMENSION}, round -> pieces, round -> turns, Senders.of(share, workers));
-        Compressor up = fragments.compressor(Span.all(DIMENSION), round -> new Identity());
+                new Fragments(new long[] {0, DIMENSION}, round -> pieces, round -> turns, Senders.of(share, workers));
+        Compressor up = fragments.compressor(ModelSpan.all(DIMENSION), round -> new Identity());
         List<LongFunction<Span>> spans = IntStream.range(0, workers)
                 .mapToObj(worker -> ((FragmentCompressor) up.member(worker, workers)).span())
                 .toList();

@@ -3,6 +3,7 @@ package laconic.compress;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import laconic.math.ModelLayer;
 
 /** Lists every compressor with a few parameter values, under the names of the wire-format fixture files. */
 final class Specs {
@@ -42,8 +43,8 @@ final class Specs {
         all.put("scaled-sign", new ScaledSign());
         all.put("block-signs-1", new BlockSigns(1));
         all.put("block-signs-3", new BlockSigns(3));
-        List<Tiling.Matrix> layers =
-                List.of(new Tiling.Matrix(0, 1, 5), new Tiling.Matrix(6, 8, 10), new Tiling.Matrix(90, 80, 99));
+        List<ModelLayer> layers =
+                List.of(new ModelLayer("w", 0, 1, 5), new ModelLayer("w", 6, 8, 10), new ModelLayer("w", 90, 80, 99));
         all.put("low-rank-signs", new LowRankSigns(new Tiling(4, layers), new BlockSigns(1)));
         all.put("top-0.5-natural-dithering", new TopK(Size.ratio(0.5)).then(Dithering.natural(8, Norm.L2)));
         all.put("top-0.5-sign", new TopK(Size.ratio(0.5)).then(new ScaledSign()));

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import laconic.compress.BlockSigns;
 import laconic.compress.Fragments;
 import laconic.compress.Wire;
+import laconic.math.ModelSpan;
 import laconic.math.SeededRandomness;
-import laconic.math.Span;
 import laconic.method.topology.Graph;
 import laconic.method.topology.MixingMatrix;
 import laconic.replica.Fold;
@@ -19,7 +19,8 @@ class FragmentChocoTest {
 
     @Test
     void aTickMixesTheSignsOfOneFragment() {
-        var signs = new Fragments(new int[] {0, 4}, round -> 2).compressor(Span.all(4), round -> new BlockSigns(1));
+        var signs =
+                new Fragments(new long[] {0, 4}, round -> 2).compressor(ModelSpan.all(4), round -> new BlockSigns(1));
         Stream stream = Stream.edge("xHat", new double[4], Fold.add(1), signs).inFloat32(true);
         Outlet[] shown = new Outlet[2];
         GossipMethod.PeerHalf[] peers = new GossipMethod.PeerHalf[2];

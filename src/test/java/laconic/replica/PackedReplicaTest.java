@@ -17,8 +17,8 @@ import laconic.compress.coding.DecodeException;
 import laconic.compress.coding.SavedState;
 import laconic.compress.coding.StateReader;
 import laconic.compress.coding.StateWriter;
+import laconic.math.ModelSpan;
 import laconic.math.SeededRandomness;
-import laconic.math.Span;
 import laconic.math.StateVector;
 import org.junit.jupiter.api.Test;
 
@@ -28,7 +28,7 @@ class PackedReplicaTest {
 
     private static Outlet outlet(Compressor inner, boolean isPacked) {
         Compressor halves =
-                new Fragments(new int[] {0, LENGTH}, round -> 2).compressor(Span.all(LENGTH), round -> inner);
+                new Fragments(new long[] {0, LENGTH}, round -> 2).compressor(ModelSpan.all(LENGTH), round -> inner);
         Stream stream =
                 Stream.broadcast("x", new double[LENGTH], Fold.add(0.3), halves).inFloat32(isPacked);
         return new Outlet(stream, 0, 1, new SeededRandomness(1, 1), Wire.FLOAT32, 1);

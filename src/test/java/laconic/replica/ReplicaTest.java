@@ -19,8 +19,8 @@ import laconic.compress.Size;
 import laconic.compress.TopK;
 import laconic.compress.Wire;
 import laconic.compress.coding.DecodeException;
+import laconic.math.ModelSpan;
 import laconic.math.SeededRandomness;
-import laconic.math.Span;
 import laconic.math.Vectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -70,8 +70,8 @@ class ReplicaTest {
     }
 
     private static Stream inFragments(int length, LongToIntFunction count) {
-        Compressor signs =
-                new Fragments(new int[] {0, length}, count).compressor(Span.all(length), round -> new BlockSigns(1));
+        Compressor signs = new Fragments(new long[] {0, length}, count)
+                .compressor(ModelSpan.all(length), round -> new BlockSigns(1));
         return Stream.broadcast("H", new double[length], Fold.add(0.5), signs).inFloat32(false);
     }
 

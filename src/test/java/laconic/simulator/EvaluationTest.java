@@ -94,7 +94,7 @@ class EvaluationTest {
                     0,
                     new SharedScratch());
         }
-        double[][] starts = new double[trial.n()][trial.dimension()];
+        double[][] starts = new double[trial.n()][trial.problem().dimension()];
         if (trial.experiment().asynchronous()) {
             return new AsynchronousCoordinatorNode(
                     trial.plan(), schedule, (GossipMethod) trial.method(), (MixingMatrix) trial.mixing(), starts);

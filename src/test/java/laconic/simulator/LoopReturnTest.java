@@ -18,8 +18,8 @@ import laconic.compress.coding.Ring;
 import laconic.compress.coding.SavedState;
 import laconic.experiment.Experiment;
 import laconic.experiment.trial.Trial;
+import laconic.math.ModelSpan;
 import laconic.math.Ranges;
-import laconic.math.Span;
 import laconic.method.DoubleSqueeze;
 import laconic.method.Optimiser;
 import laconic.method.Oracle;
@@ -162,7 +162,7 @@ class LoopReturnTest {
                 return null;
             }
             models.get(worker).put(round, x.digest(0));
-            return (from, into) -> System.arraycopy(noise, from + (int) round, into, 0, into.length);
+            return (from, into) -> System.arraycopy(noise, (int) (from + round), into, 0, into.length);
         }
 
         @Override
@@ -210,17 +210,18 @@ class LoopReturnTest {
     }
 
     private static Slices inLoop(Slices usual) {
-        int[] bounds = usual.bounds();
+        long[] bounds = usual.bounds();
         List<ServerMethod> methods = new ArrayList<>();
         for (int s = 0; s < usual.count(); s++) {
             List<ServerMethod> ranges = new ArrayList<>();
-            for (int first = bounds[s]; first < bounds[s + 1]; first += RANGE) {
-                Span range = new Span(first, Math.min(bounds[s + 1], first + RANGE));
+            for (long first = bounds[s]; first < bounds[s + 1]; first += RANGE) {
+                ModelSpan range = new ModelSpan(first, Math.min(bounds[s + 1], first + RANGE));
                 Compressor signs = new Fragments(bounds, round -> 4).compressor(range, round -> new BlockSigns(1));
-                ranges.add(new DoubleSqueeze(WORKERS, new double[range.length()], Optimiser.plain(1), signs, signs)
-                        .with(DoubleSqueeze.Residual.IN_LOOP)
-                        .inFloat32()
-                        .withPackedResidual());
+                ranges.add(
+                        new DoubleSqueeze(WORKERS, new double[(int) range.length()], Optimiser.plain(1), signs, signs)
+                                .with(DoubleSqueeze.Residual.IN_LOOP)
+                                .inFloat32()
+                                .withPackedResidual());
             }
             methods.add(new RangedMethod(ranges));
         }

@@ -35,7 +35,7 @@ import laconic.replica.Stream;
  *     machine with the newest model serves all slices until the others have caught up
  */
 record MemoryPlan(
-        int dimension, double slices, int n, boolean ranged, Need server, Need worker, int shared, boolean packed) {
+        long dimension, double slices, int n, boolean ranged, Need server, Need worker, int shared, boolean packed) {
 
     /**
      * A node's memory need, in bytes for each parameter.
@@ -80,7 +80,7 @@ record MemoryPlan(
     private static final int ENTRY = Integer.BYTES + Double.BYTES;
 
     static MemoryPlan of(Experiment experiment, Recipe recipe, Problem problem, Method method, Mixing mixing) {
-        int d = problem.dimension();
+        long d = problem.size();
         int n = problem.n();
         if (experiment.gossipsInFragments()) {
             return ofFragmentGossip(experiment, d, n, mixing);
@@ -150,10 +150,10 @@ record MemoryPlan(
         if (slices == 0 || !layout.hostsOnly() || workers.isEmpty()) {
             return this;
         }
-        int[] bounds = layout.bounds(dimension);
+        long[] bounds = layout.bounds(dimension);
         double served = IntStream.range(0, layout.count())
                 .filter(s -> workers.contains(layout.hosts().get(s)))
-                .map(s -> bounds[s + 1] - bounds[s])
+                .mapToLong(s -> bounds[s + 1] - bounds[s])
                 .sum();
         return new MemoryPlan(
                 dimension, workers.size() * (dimension / served), n, ranged, server, worker, shared, packed);
@@ -163,7 +163,7 @@ record MemoryPlan(
      * A peer has x, x̂, its neighbours' x̂, and with the split rule its last step. Fixed settings and float64 need a scratch vector. After
      * a mean, the change of the whole model waits in shared memory.
      */
-    private static MemoryPlan ofFragmentGossip(Experiment experiment, int d, int n, Mixing mixing) {
+    private static MemoryPlan ofFragmentGossip(Experiment experiment, long d, int n, Mixing mixing) {
         int degree = IntStream.range(0, n)
                 .map(i -> mixing.neighbours(i).length)
                 .max()
@@ -256,7 +256,7 @@ record MemoryPlan(
         double each = perParameter(certain, hub, workers) + (packed && workers > 0 ? SKETCHES : 0);
         long own = Math.max(0, scripts.bytes - SHARED_BYTES);
         long need = (long) (each * dimension) + (ranged && dimension > RangeRules.LARGE ? SCRATCH_BYTES : 0);
-        long offHeap = (long) shared * dimension;
+        long offHeap = shared * dimension;
         long planned = planned(hub, workers, alone);
         // The kernel kills a JVM that exceeds its container's limit, so the JVM's overhead must fit, too.
         long resident = packed && dimension > RangeRules.LARGE ? planned : need;

@@ -124,7 +124,7 @@ final class NodeBuilder {
         Node hub = hub(returning ? process : 0);
         if (experiment.hasLoop()) {
             Calibration calibration =
-                    LocalConfig.rounds(experiment).calibration(problem.layers(), experiment.hasOwnData(), process);
+                    LocalConfig.rounds(experiment).calibration(problem.modelLayers(), experiment.hasOwnData(), process);
             hub = new LoopHub(
                     hub, plan(), experiment.workersMin(), process, everyModel, calibration, OpenFile::temporary);
         }

@@ -12,6 +12,7 @@ import laconic.experiment.SliceRules;
 import laconic.method.RangedMethod;
 import laconic.method.ServerMethod;
 import laconic.objective.Problem;
+import laconic.script.process.ModelDescription;
 import laconic.script.process.ScriptSetup;
 
 /** Decides whether a large model is processed in ranges of coordinates to save memory, and builds the method for a range. */
@@ -26,16 +27,21 @@ final class RangeRules {
     private RangeRules() {}
 
     /** Sets {@code range} if the model needs ranges. A stored run's experiment (one with layers) that lacks the key gets no ranges. */
-    static Experiment withDefaultRange(Experiment experiment, int dimension) {
+    static Experiment withDefaultRange(Experiment experiment, long dimension) {
         Settings settings = experiment.settings();
         boolean wanted =
                 experiment.needsScript() && dimension > LARGE && experiment.range() == 0 && whyNot(settings) == null;
         return wanted
                 ? experiment.with(settings.with(
                         ExperimentKeys.RANGE,
-                        (long) ScriptSetup.RANGE,
+                        defaultRange(dimension),
                         "the model has more than ten million parameters"))
                 : experiment;
+    }
+
+    /** A multiple of the usual range, which fills the regions of Java's heap. */
+    private static long defaultRange(long dimension) {
+        return ScriptSetup.RANGE * Math.ceilDiv(dimension, (long) ScriptSetup.RANGE * ScriptSetup.RANGES_MAX);
     }
 
     /** Why an experiment cannot have ranges; null if it can. */
@@ -49,7 +55,7 @@ final class RangeRules {
     }
 
     /** A sentence on why a script's large model has no ranges; null if the model has ranges, or needs none. */
-    static String note(Experiment experiment, int dimension) {
+    static String note(Experiment experiment, long dimension) {
         BadInputException why = experiment.hasScript() && dimension > LARGE && !experiment.gossipsInFragments()
                 ? whyNot(experiment.settings())
                 : null;
@@ -59,7 +65,7 @@ final class RangeRules {
     }
 
     /** Whether the model has more than one range. */
-    static boolean applies(Experiment experiment, int dimension) {
+    static boolean applies(Experiment experiment, long dimension) {
         return experiment.range() > 0 && experiment.range() < dimension;
     }
 
@@ -69,7 +75,7 @@ final class RangeRules {
     }
 
     /** Refuses a range that the method cannot have, and a model that is too large for the arrays that it needs. */
-    static void check(Experiment experiment, int dimension) {
+    static void check(Experiment experiment, long dimension) {
         Settings settings = experiment.settings();
         Place range = settings.place(ExperimentKeys.RANGE);
         if (applies(experiment, dimension)) {
@@ -80,13 +86,16 @@ final class RangeRules {
                 throw range.refuse("= " + experiment.range() + " does not suit " + dimension
                         + " coordinates; it must be from " + least + " to " + most);
             }
-        } else if ((long) dimension * experiment.wire().bits() / Byte.SIZE > ARRAY_BYTES_MAX
-                && experiment.hasScript()) {
+        } else if (dimension > ModelDescription.ARRAY_MAX && !isPossible(experiment)) {
+            throw new BadInputException("the model has " + dimension + " parameters, but " + experiment.methodName()
+                    + " holds it in one array, which has room for " + ModelDescription.ARRAY_MAX
+                    + "; the automatic settings without --gossip take a model of any size");
+        } else if (dimension * experiment.wire().bits() / Byte.SIZE > ARRAY_BYTES_MAX && experiment.hasScript()) {
             BadInputException why = whyNot(settings);
-            throw range.refuse("is needed for " + dimension + " parameters, such as range = " + ScriptSetup.RANGE
+            throw range.refuse("is needed for " + dimension + " parameters, such as range = " + defaultRange(dimension)
                     + (why == null ? "" : "; but " + why.getMessage()));
         }
-        if (experiment.hasScript() && experiment.sendsModel() && (long) dimension * Double.BYTES > ARRAY_BYTES_MAX) {
+        if (experiment.hasScript() && experiment.sendsModel() && dimension * Double.BYTES > ARRAY_BYTES_MAX) {
             throw settings.get(ExperimentKeys.EVALUATE)
                     .place(ExperimentKeys.SEND_MODEL)
                     .refuse("must be false for " + dimension + " parameters");
@@ -94,19 +103,19 @@ final class RangeRules {
     }
 
     /** The method for the coordinates {@code from} … {@code to} − 1. The recipe must include all computed values. */
-    static ServerMethod method(Experiment experiment, Recipe recipe, Problem problem, int from, int to) {
-        if (!applies(experiment, problem.dimension())) {
+    static ServerMethod method(Experiment experiment, Recipe recipe, Problem problem, long from, long to) {
+        if (!applies(experiment, problem.size())) {
             return whole(experiment, recipe, problem, from, to);
         }
         List<ServerMethod> ranges = new ArrayList<>();
         for (long first = from; first < to; first += experiment.range()) {
-            ranges.add(whole(experiment, recipe, problem, (int) first, (int) Math.min(to, first + experiment.range())));
+            ranges.add(whole(experiment, recipe, problem, first, Math.min(to, first + experiment.range())));
         }
         return new RangedMethod(ranges);
     }
 
     /** The method for these coordinates as a single range. */
-    static ServerMethod whole(Experiment experiment, Recipe recipe, Problem problem, int from, int to) {
+    static ServerMethod whole(Experiment experiment, Recipe recipe, Problem problem, long from, long to) {
         return (ServerMethod) experiment.method().entry().builder().maker().apply(recipe.of(problem, from, to));
     }
 }

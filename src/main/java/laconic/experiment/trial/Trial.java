@@ -251,8 +251,8 @@ public final class Trial implements NodeFactory {
     }
 
     /** The number of the model's coordinates, d. */
-    public int dimension() {
-        return sharedProblem().dimension();
+    public long dimension() {
+        return sharedProblem().size();
     }
 
     /** Warnings about the data or the file, one sentence each: what makes training slow, or its result meaningless. */

@@ -95,14 +95,14 @@ final class TrialAssembler {
             }
             experiment = LoopMethod.resolved(
                     experiment, script == null ? null : script.description(), script != null && script.isAlone());
-            experiment = SliceRules.withParts(experiment, made.problem().dimension());
+            experiment = SliceRules.withParts(experiment, made.problem().size());
             if (experiment != asked && script != null) {
                 made = ProcessProblem.following(made, experiment);
             }
             experiment = AggregationConfig.resolved(
                     experiment, script != null && script.description().ownPace());
             Trial trial =
-                    of(RangeRules.withDefaultRange(experiment, made.problem().dimension()), cache, made, randomness);
+                    of(RangeRules.withDefaultRange(experiment, made.problem().size()), cache, made, randomness);
             if (script != null && script.isAlone()) {
                 trial.planMemory(true, IntStream.range(0, n).boxed().toList());
             }
@@ -117,8 +117,8 @@ final class TrialAssembler {
 
     private static Trial of(Experiment experiment, Path cache, Problems.Made made, Randomness randomness) {
         Problem problem = made.problem();
-        RangeRules.check(experiment, problem.dimension());
-        SliceRules.checkDimension(experiment, problem.dimension());
+        RangeRules.check(experiment, problem.size());
+        SliceRules.checkDimension(experiment, problem.size());
         Mixing mixing = experiment.gossips()
                 ? Topologies.mixing(
                         experiment.topology(),
@@ -169,7 +169,7 @@ final class TrialAssembler {
         Problem problem = made.problem();
         ScriptKind script = scriptKind(experiment, made);
         // A script's model has no theoretical constants, and may be too large for one more vector.
-        boolean takesPart = experiment.hasScript() && RangeRules.applies(experiment, problem.dimension());
+        boolean takesPart = experiment.hasScript() && RangeRules.applies(experiment, problem.size());
         Recipe recipe = new Recipe(
                 experiment.methodName(),
                 experiment.method().settings(),
@@ -181,7 +181,7 @@ final class TrialAssembler {
                 script);
         if (experiment.fragments() != 0 || experiment.isAutomatic()) {
             recipe.sendIn(
-                    LocalConfig.rounds(experiment).fragments(problem.dimension(), script.automatic()),
+                    LocalConfig.rounds(experiment).fragments(problem.size(), script.automatic()),
                     experiment.roundsModel());
         }
         return recipe;
@@ -190,8 +190,8 @@ final class TrialAssembler {
     /** The method for all coordinates. Making it resolves the recipe's settings. */
     private static Method method(Experiment experiment, Recipe recipe, Problem problem, Mixing mixing) {
         Method method = experiment.method().entry().builder().maker().apply(recipe);
-        if (RangeRules.applies(experiment, problem.dimension())) {
-            method = RangeRules.method(experiment, recipe, problem, 0, problem.dimension());
+        if (RangeRules.applies(experiment, problem.size())) {
+            method = RangeRules.method(experiment, recipe, problem, 0, problem.size());
         }
         if (method instanceof ServerMethod server) {
             check(experiment, server);
@@ -321,7 +321,7 @@ final class TrialAssembler {
         if (faults.odds().corrupt() > 0 || faults.odds().loss() > 0 && !experiment.isAutomatic()) {
             return new RetryBounds(RETRY_LEAST_NANOS, RETRY_NANOS, RETRY_NANOS);
         }
-        long timeoutNanos = RETRY_NANOS + 2 * Float.SIZE * SLOW_BIT_NANOS * problem.dimension();
+        long timeoutNanos = RETRY_NANOS + 2 * Float.SIZE * SLOW_BIT_NANOS * problem.size();
         long most = Math.max(RETRY_MOST_NANOS, timeoutNanos / 5); // Two whole vectors at 50 Mbit/s.
         return new RetryBounds(RETRY_NANOS, Math.min(timeoutNanos, most), most);
     }
@@ -335,7 +335,7 @@ final class TrialAssembler {
     /** {@code recipe} is that of the method for all coordinates. */
     private static Slices slices(Experiment experiment, Recipe recipe, Problem problem) {
         SliceLayout layout = experiment.sliceLayout();
-        int[] bounds = layout.bounds(problem.dimension());
+        long[] bounds = layout.bounds(problem.size());
         List<ServerMethod> methods = new ArrayList<>();
         for (int s = 0; s < layout.count(); s++) {
             methods.add(RangeRules.method(experiment, recipe, problem, bounds[s], bounds[s + 1]));

@@ -33,7 +33,7 @@ final class TrialNotes {
     private TrialNotes() {}
 
     /** As {@link Trial#headline}. A loop has its own optimizer, which the method's name would hide. */
-    static String headline(Experiment experiment, int n, int dimension) {
+    static String headline(Experiment experiment, int n, long dimension) {
         boolean script = experiment.hasScript();
         return experiment.name() + ": " + (experiment.hasLoop() ? "" : experiment.methodName() + " on ")
                 + (script ? experiment.script().getFileName() : experiment.problemName()) + ", "

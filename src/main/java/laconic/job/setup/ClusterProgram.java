@@ -189,7 +189,7 @@ public class ClusterProgram implements Program.Assembler {
         SortedMap<String, String> contract = new TreeMap<>();
         contract.put("version", COMPUTES_AS);
         contract.put("experiment", Experiment.hash(text));
-        contract.put("dimension", Integer.toString(trial.dimension()));
+        contract.put("dimension", Long.toString(trial.dimension()));
         var step = trial.step();
         contract.put("step", step.isPresent() ? Double.toHexString(step.getAsDouble()) : "none");
         contract.put("data", trial.dataDigest());

@@ -5,11 +5,12 @@ import java.util.List;
 import laconic.compress.Payload;
 import laconic.math.FloatProductKernels;
 import laconic.math.FloatSource;
+import laconic.math.ModelLayer;
+import laconic.math.ModelSpan;
 import laconic.math.ParallelPasses;
 import laconic.math.ProductKernels;
 import laconic.math.Span;
 import laconic.math.StateVector;
-import laconic.objective.Layer;
 
 /**
  * Combines the workers' updates of one range of a model.
@@ -41,26 +42,22 @@ public final class SplitRule {
     private final boolean hasOwnData;
 
     /** @param layers of the whole model, whose coordinates {@code range} counts */
-    public SplitRule(List<Layer> layers, Span range) {
+    public SplitRule(List<ModelLayer> layers, ModelSpan range) {
         this(layers, range, false);
     }
 
     /** @param hasOwnData whether the workers are sites with data of their own */
-    public SplitRule(List<Layer> layers, Span range, boolean hasOwnData) {
+    public SplitRule(List<ModelLayer> layers, ModelSpan range, boolean hasOwnData) {
         this.hasOwnData = hasOwnData;
         int length = 0;
-        for (Layer layer : layers) {
-            Span span = Span.all(layer.size()).shifted(layer.offset()).and(range);
+        for (ModelLayer layer : layers) {
+            Span span = layer.span().within(range);
             if (!span.isEmpty()) {
-                Span rows = span.wholeRows(layer.offset(), layer.cols());
-                int rank = Directions.rank(rows.length() / layer.cols(), layer.cols());
-                pieces.add(new Piece(
-                        span.shifted(-range.from()),
-                        rank > 0 ? rows.shifted(-range.from()) : Span.EMPTY,
-                        layer.cols(),
-                        rank,
-                        length));
-                length += rank * layer.cols() + (hasOwnData && rank > 0 ? 1 : 0);
+                Span rows = layer.wholeRowsIn(range).within(range);
+                int columns = rows.isEmpty() ? 1 : (int) layer.cols();
+                int rank = Directions.rank(rows.length() / columns, columns);
+                pieces.add(new Piece(span, rank > 0 ? rows : Span.EMPTY, columns, rank, length));
+                length += rank * columns + (hasOwnData && rank > 0 ? 1 : 0);
             }
         }
         sketchLength = length;

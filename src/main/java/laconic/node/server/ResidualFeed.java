@@ -21,7 +21,7 @@ import laconic.replica.Stream;
 final class ResidualFeed {
 
     /** A range of the model, and the uplink that belongs to it. */
-    private record Range(int offset, StateVector x, Proposal uplink) {}
+    private record Range(long offset, StateVector x, Proposal uplink) {}
 
     private final StepGradients gradients;
     private final Map<Replica, Range> ranges = new IdentityHashMap<>();
@@ -31,7 +31,7 @@ final class ResidualFeed {
         this.gradients = gradients;
         ends = streams.ends();
         Iterator<Stream> model = method.modelStreams().iterator();
-        int offset = 0;
+        long offset = 0;
         for (Replica end : ends) {
             if (method.leavesResidual() && end instanceof Proposal uplink) {
                 Replica x = (Replica) streams.down(model.next());

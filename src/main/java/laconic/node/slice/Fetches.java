@@ -19,7 +19,7 @@ final class Fetches {
 
     private final List<SliceWorker> workers;
     private final List<ModelFetch> fetches;
-    private final int[] bounds;
+    private final long[] bounds;
     private final Gradients listener;
     private final BitSet active = new BitSet();
     private long began;

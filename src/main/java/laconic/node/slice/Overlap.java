@@ -3,7 +3,7 @@ package laconic.node.slice;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
-import laconic.math.Span;
+import laconic.math.ModelSpan;
 import laconic.method.Oracle;
 
 /**
@@ -17,35 +17,35 @@ final class Overlap {
     private static final long NONE = Long.MIN_VALUE;
 
     /** By slice, the coordinates that have been sent or changed since the gradient was requested. */
-    private final Span[] touched;
+    private final ModelSpan[] touched;
 
     /** The slices whose present uplink is from an earlier round's gradient. */
     private final BitSet early = new BitSet();
 
     private long round = NONE;
-    private List<Span> spans = List.of();
+    private List<ModelSpan> spans = List.of();
 
     /** Null until it has arrived. */
     private Oracle.Gradient gradient;
 
     Overlap(int slices) {
-        touched = new Span[slices];
-        Arrays.fill(touched, Span.EMPTY);
+        touched = new ModelSpan[slices];
+        Arrays.fill(touched, ModelSpan.EMPTY);
     }
 
     /** @param of the coordinates of each slice that the requested gradient will have for the round {@code next}; empty for none */
-    void expect(long next, List<Span> of) {
+    void expect(long next, List<ModelSpan> of) {
         round = of.isEmpty() ? NONE : next;
         spans = of;
         gradient = null;
-        Arrays.fill(touched, Span.EMPTY);
+        Arrays.fill(touched, ModelSpan.EMPTY);
     }
 
     void onGradient(Oracle.Gradient arrived) {
         gradient = round == NONE ? null : arrived;
     }
 
-    void onChange(int slice, Span span) {
+    void onChange(int slice, ModelSpan span) {
         touched[slice] = touched[slice].hull(span);
     }
 

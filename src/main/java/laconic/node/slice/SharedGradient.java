@@ -128,7 +128,7 @@ final class SharedGradient {
 
     /** The gradient source for one slice's worker. Slice 0 saves and loads the shared source's state. */
     Gradients of(int slice) {
-        int offset = slices.bounds()[slice];
+        long offset = slices.bounds()[slice];
         return new Gradients() {
             @Override
             public void begin(long next) {
@@ -178,14 +178,14 @@ final class SharedGradient {
             }
 
             @Override
-            public void beforeChange(int from, StateVector x, Span span, Payload counted) {
-                overlap.onChange(slice, span.shifted(offset + from));
+            public void beforeChange(long from, StateVector x, Span span, Payload counted) {
+                overlap.onChange(slice, span.inModel(offset + from));
                 source.beforeChange(offset + from, x, span, counted);
             }
 
             @Override
-            public void beforeAdding(int from, StateVector x, Payload increment, double rate) {
-                overlap.onChange(slice, increment.span().shifted(offset + from));
+            public void beforeAdding(long from, StateVector x, Payload increment, double rate) {
+                overlap.onChange(slice, increment.span().inModel(offset + from));
                 source.beforeAdding(offset + from, x, increment, rate);
             }
 

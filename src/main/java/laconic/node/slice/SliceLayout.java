@@ -53,24 +53,24 @@ public record SliceLayout(List<Integer> hosts, List<Long> shares, boolean hostsO
      *
      * @param dimension at least the number of slices
      */
-    public int[] bounds(int dimension) {
+    public long[] bounds(long dimension) {
         BigInteger total = shares.stream().map(BigInteger::valueOf).reduce(BigInteger.ZERO, BigInteger::add);
         BigInteger before = BigInteger.ZERO;
-        int[] bounds = new int[count() + 1];
+        long[] bounds = new long[count() + 1];
         for (int s = 1; s <= count(); s++) {
             before = before.add(BigInteger.valueOf(shares.get(s - 1)));
-            int proportional =
-                    before.multiply(BigInteger.valueOf(dimension)).divide(total).intValue();
+            long proportional =
+                    before.multiply(BigInteger.valueOf(dimension)).divide(total).longValue();
             bounds[s] = Math.min(Math.max(proportional, bounds[s - 1] + 1), dimension - (count() - s));
         }
         return bounds;
     }
 
     /** The most coordinates that one host serves at the start. */
-    public int widest(int dimension) {
-        int[] bounds = bounds(dimension);
+    public long widest(long dimension) {
+        long[] bounds = bounds(dimension);
         return IntStream.iterate(0, s -> s < count(), s -> s + parts)
-                .map(s -> bounds[s + parts] - bounds[s])
+                .mapToLong(s -> bounds[s + parts] - bounds[s])
                 .max()
                 .orElseThrow();
     }

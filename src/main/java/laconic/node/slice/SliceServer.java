@@ -167,7 +167,7 @@ final class SliceServer extends ForwardingOutbox {
      */
     private long digest(Ranges x) {
         ServerMethod method = setup.slices().methods().get(slice);
-        int offset = setup.slices().bounds()[slice];
+        long offset = setup.slices().bounds()[slice];
         if (method.isRepeatable()) {
             return x.digest(offset);
         }

@@ -280,7 +280,7 @@ public final class SlicedHubNode implements Node {
         paused = round;
         evaluated = sendsModel ? List.of() : List.of(parts);
         for (int s = 0; s < parts.length && sendsModel; s++) {
-            System.arraycopy(parts[s].x().whole(), 0, x, slices.bounds()[s], slices.width(s));
+            System.arraycopy(parts[s].x().whole(), 0, x, (int) slices.bounds()[s], (int) slices.width(s));
         }
         counts = counts(out);
         if (round > Math.max(0, released)) {

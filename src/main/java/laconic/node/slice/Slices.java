@@ -20,13 +20,13 @@ import laconic.node.SliceMessage;
  * @param bounds slice s has the coordinates from bounds[s] to bounds[s + 1], exclusive
  * @param n the number of workers
  */
-public record Slices(List<ServerMethod> methods, SliceLayout layout, int[] bounds, int n) {
+public record Slices(List<ServerMethod> methods, SliceLayout layout, long[] bounds, int n) {
 
     public int count() {
         return methods.size();
     }
 
-    int width(int slice) {
+    long width(int slice) {
         return bounds[slice + 1] - bounds[slice];
     }
 

@@ -66,7 +66,7 @@ public record Costs(double gradient, double encode, double decode, double other)
     private record Codec(double encode, double decode) {
 
         static Codec measure(Trial trial, Stream stream) {
-            double[] gradient = new double[trial.dimension()];
+            double[] gradient = new double[trial.sharedProblem().dimension()];
             var data = trial.data(0);
             data.begin(0);
             data.blocking().gradient(start(trial, stream), gradient);
@@ -83,7 +83,9 @@ public record Costs(double gradient, double encode, double decode, double other)
         }
 
         private static double[] start(Trial trial, Stream stream) {
-            return stream.origin().length() == trial.dimension() ? stream.start() : new double[trial.dimension()];
+            return stream.origin().length() == trial.dimension()
+                    ? stream.start()
+                    : new double[trial.sharedProblem().dimension()];
         }
 
         private static void decoded(byte[] bytes, double[] into, Draw draw) {

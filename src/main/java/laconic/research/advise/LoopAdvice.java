@@ -50,18 +50,18 @@ public record LoopAdvice(AutomaticChoice choice, int workers, double step, doubl
         return of(trial.n(), trial.dimension(), model.ownPace(), step, fixed, perLoad, factors.rank());
     }
 
-    private static int[] equalSlices(int workers, int dimension) {
-        return SliceLayout.equal(Math.min(workers, dimension), workers).bounds(dimension);
+    private static long[] equalSlices(int workers, long dimension) {
+        return SliceLayout.equal((int) Math.min(workers, dimension), workers).bounds(dimension);
     }
 
     /** What a member sends: its uplinks, which have the factors, and its slice's downlinks. */
-    static double bitsPerLoad(int workers, int dimension, UplinkFactors factors) {
+    static double bitsPerLoad(int workers, long dimension, UplinkFactors factors) {
         return (2 + factors.assumedBitsPerEntry() / BlockSigns.OVERHEAD) * (workers - 1) / workers * dimension;
     }
 
     /** The times are those of {@link RoundCosts}. */
     static LoopAdvice of(
-            int workers, int dimension, boolean ownPace, double step, double exchange, double perLoad, int rank) {
+            int workers, long dimension, boolean ownPace, double step, double exchange, double perLoad, int rank) {
         double skew = ownPace ? RoundCosts.skewAtOwnPace(workers, step) : 0;
         AutomaticChoice choice = AutomaticChoice.of(
                 new RoundCosts(step, skew, exchange, perLoad, 0, PAUSE_SECONDS * dimension),

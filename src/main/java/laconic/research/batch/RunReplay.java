@@ -153,7 +153,7 @@ public final class RunReplay {
                 }
             }
         }
-        double[] mean = new double[trial.dimension()];
+        double[] mean = new double[trial.sharedProblem().dimension()];
         for (int i = 0; i < trial.n(); i++) {
             Vectors.add(replay.model(i), mean);
         }

@@ -15,6 +15,8 @@ import laconic.compress.Unsent;
 import laconic.compress.Wire;
 import laconic.compress.coding.DecodeException;
 import laconic.math.Draw;
+import laconic.math.ModelLayer;
+import laconic.math.ModelSpan;
 import laconic.math.ParallelPasses;
 import laconic.math.PassThreads;
 import laconic.math.Purpose;
@@ -24,7 +26,6 @@ import laconic.math.SeededRandomness;
 import laconic.math.Span;
 import laconic.method.split.SplitRule;
 import laconic.node.slice.SliceLayout;
-import laconic.objective.Layer;
 import laconic.objective.Normal;
 import laconic.replica.Fold;
 import laconic.replica.Increment;
@@ -32,7 +33,6 @@ import laconic.replica.Replica;
 import laconic.replica.Stream;
 import laconic.script.choice.LocalStepPlan;
 import laconic.script.choice.ServerRule;
-import laconic.script.choice.UplinkFactors;
 import laconic.script.process.LoopVector;
 import laconic.script.vector.Parameters;
 import laconic.script.vector.Precision;
@@ -67,19 +67,18 @@ final class FragmentPasses implements AutoCloseable {
     static final int FRAGMENTS = 4;
 
     /** Each range has two matrices, with the lengths of GPT-2's rows. */
-    private static final List<Layer> LAYERS =
-            List.of(new Layer("a", 0, 640, 768), new Layer("b", 640 * 768, 160, 3072));
+    private static final List<ModelLayer> LAYERS =
+            List.of(new ModelLayer("a", 0, 640, 768), new ModelLayer("b", 640 * 768, 160, 3072));
 
     private static final int RANGE = 2 * 640 * 768;
     private static final BlockSigns SIGNS = new BlockSigns(1, true);
-    private static final Compressor LOW_RANK =
-            new LowRankSigns(UplinkFactors.tiling(Tiling.RANK_OF_ONE_PASS, LAYERS), SIGNS);
+    private static final Compressor LOW_RANK = new LowRankSigns(Tiling.of(Tiling.RANK_OF_ONE_PASS, LAYERS), SIGNS);
 
     final int dimension;
 
     private final Randomness randomness = new SeededRandomness(1, 2);
     private final Draw draw = randomness.draw(Purpose.UP, 0, 0);
-    private final SplitRule rule = new SplitRule(LAYERS, Span.all(RANGE));
+    private final SplitRule rule = new SplitRule(LAYERS, ModelSpan.all(RANGE));
     private final Stream stream =
             Stream.broadcast("x", new double[RANGE], Fold.add(-1), SIGNS).inFloat32(true);
     private final double[] wide = new double[RANGE];

@@ -26,6 +26,7 @@ import laconic.compress.coding.LevelReader;
 import laconic.compress.coding.Sink;
 import laconic.compress.coding.Source;
 import laconic.math.Draw;
+import laconic.math.ModelLayer;
 import laconic.math.Purpose;
 import laconic.math.Quantisation;
 import laconic.math.SeededRandomness;
@@ -151,7 +152,7 @@ public final class KernelBench {
             case "low-rank" -> {
                 int columns = Math.min(COLUMNS, (int) Math.sqrt(d));
                 Tiling tiling =
-                        new Tiling(Tiling.RANK_OF_ONE_PASS, List.of(new Tiling.Matrix(0, d / columns, columns)));
+                        new Tiling(Tiling.RANK_OF_ONE_PASS, List.of(new ModelLayer("w", 0, d / columns, columns)));
                 whole(group, new LowRankSigns(tiling, new BlockSigns(1, true)));
             }
             case "levels" -> entropy(group, 1, 1.2);

@@ -10,8 +10,9 @@ import laconic.compress.Wire;
 import laconic.compress.coding.Chunks;
 import laconic.experiment.Experiment;
 import laconic.experiment.SliceRules;
+import laconic.math.ModelLayer;
+import laconic.math.ModelSpan;
 import laconic.math.SeededRandomness;
-import laconic.math.Span;
 import laconic.method.Aggregation;
 import laconic.method.DoubleSqueeze;
 import laconic.method.Optimiser;
@@ -36,7 +37,6 @@ import laconic.node.slice.SliceSetup;
 import laconic.node.slice.SlicedHubNode;
 import laconic.node.slice.SlicedNode;
 import laconic.node.slice.Slices;
-import laconic.objective.Layer;
 import laconic.script.choice.Calibration;
 import laconic.script.choice.ServerRule;
 import laconic.script.choice.UplinkFactors;
@@ -91,9 +91,9 @@ final class MachinesJob {
         layout = SliceRules.withParts(experiment, dimension).sliceLayout();
         plan = new Plan(machines, new SeededRandomness(1, machines), Wire.FLOAT32, RETRIES, Plan.Lost.LEAVE);
         noise = Oracle.Gradient.of(Sample.GAUSSIAN.of(dimension + UPDATES));
-        int[] bounds = layout.bounds(dimension);
+        long[] bounds = layout.bounds(dimension);
         List<ServerMethod> methods = IntStream.range(0, layout.count())
-                .mapToObj(slice -> method(bounds, new Span(bounds[slice], bounds[slice + 1])))
+                .mapToObj(slice -> method(bounds, new ModelSpan(bounds[slice], bounds[slice + 1])))
                 .toList();
         long never = Stop.DEFAULT_ROUND_LIMIT;
         setup = new SliceSetup(
@@ -109,10 +109,11 @@ final class MachinesJob {
                 1);
     }
 
-    private ServerMethod method(int[] bounds, Span span) {
+    private ServerMethod method(long[] bounds, ModelSpan span) {
         Compressor signs = new Fragments(bounds, round -> FRAGMENTS).compressor(span, round -> new BlockSigns(1, true));
-        SplitRule rule = new SplitRule(List.of(new Layer("w", 0, dimension / COLUMNS, COLUMNS)), span);
-        return new DoubleSqueeze(machines, new double[span.length()], new Optimiser.Sgd(t -> 1, 0, false), signs, signs)
+        SplitRule rule = new SplitRule(List.of(new ModelLayer("w", 0, dimension / COLUMNS, COLUMNS)), span);
+        return new DoubleSqueeze(
+                        machines, new double[(int) span.length()], new Optimiser.Sgd(t -> 1, 0, false), signs, signs)
                 .with(DoubleSqueeze.Residual.IN_LOOP)
                 .with(Aggregation.split(rule))
                 .inFloat32()

@@ -88,6 +88,7 @@ public final class PeersBench {
     private static void compare(Case each, BenchCluster cluster, Path script, boolean json, PrintStream out)
             throws IOException, InterruptedException, ClusterException {
         int d = LargeBench.trial(LargeBench.CASES.get(0), each.problem, each.rounds)
+                .sharedProblem()
                 .dimension();
         Gloo gloo = new Gloo(Double.POSITIVE_INFINITY, Double.POSITIVE_INFINITY);
         Map<String, Double> walls = new LinkedHashMap<>();

@@ -9,15 +9,15 @@ import laconic.compress.BlockSigns;
 import laconic.compress.Payload;
 import laconic.compress.Wire;
 import laconic.math.FloatProductKernels;
+import laconic.math.ModelLayer;
+import laconic.math.ModelSpan;
 import laconic.math.Purpose;
 import laconic.math.Ranges;
 import laconic.math.SeededRandomness;
-import laconic.math.Span;
 import laconic.math.StateVector;
 import laconic.method.split.Arithmetic;
 import laconic.method.split.Directions;
 import laconic.method.split.SplitRule;
-import laconic.objective.Layer;
 import laconic.objective.Normal;
 
 /**
@@ -56,7 +56,8 @@ public final class SplitBench {
         float[] v = new float[ENTRIES];
         for (int columns : COLUMNS) {
             double[] torch = Children.numbersOfScript("split", ENTRIES / columns, columns);
-            SplitRule rule = new SplitRule(List.of(new Layer("w", 0, ENTRIES / columns, columns)), Span.all(ENTRIES));
+            SplitRule rule =
+                    new SplitRule(List.of(new ModelLayer("w", 0, ENTRIES / columns, columns)), ModelSpan.all(ENTRIES));
             float[] sketch = new float[rule.sketchLength()];
             String wide = products(columns, FloatProductKernels.of(ENTRIES));
             String whole = best(() -> rule.addTo(signs, Double.NaN, sketch, v, StateVector.of(v)::read));

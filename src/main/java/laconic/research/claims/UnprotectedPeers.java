@@ -64,7 +64,7 @@ final class UnprotectedPeers {
     }
 
     private double[] mean() {
-        double[] mean = new double[run.trial.dimension()];
+        double[] mean = new double[run.trial.sharedProblem().dimension()];
         for (Peer peer : peers) {
             Vectors.add(peer.half.model(), mean);
         }

@@ -39,17 +39,17 @@ public record AutomaticChoice(int steps, int fragments, int bits, boolean overla
     }
 
     /** The choice with the smallest messages, for slices of this length. */
-    static AutomaticChoice smallest(int steps, int sliceLength) {
-        return new AutomaticChoice(steps, (sliceLength - 1) / SMALLEST_ENTRIES + 1, 1);
+    static AutomaticChoice smallest(int steps, long sliceLength) {
+        return new AutomaticChoice(steps, Math.toIntExact(Math.ceilDiv(sliceLength, SMALLEST_ENTRIES)), 1);
     }
 
     /** The best choice with a {@link #load} of at most {@code loadMax}, for slices of this length. More bits never lengthen the turn. */
-    public static AutomaticChoice of(RoundCosts costs, int sliceLength, double loadMax) {
+    public static AutomaticChoice of(RoundCosts costs, long sliceLength, double loadMax) {
         return of(costs, sliceLength, loadMax, false);
     }
 
     /** @param keepsOverlap whether to prefer overlapping rounds, as long as any would keep the exchange busy */
-    static AutomaticChoice of(RoundCosts costs, int sliceLength, double loadMax, boolean keepsOverlap) {
+    static AutomaticChoice of(RoundCosts costs, long sliceLength, double loadMax, boolean keepsOverlap) {
         AutomaticChoice signs = withSigns(costs, sliceLength, loadMax, keepsOverlap);
         return IntStream.of(DENSE, 4, 2)
                 .mapToObj(bits -> new AutomaticChoice(signs.steps, signs.fragments, bits))
@@ -58,7 +58,7 @@ public record AutomaticChoice(int steps, int fragments, int bits, boolean overla
                 .orElse(signs);
     }
 
-    private static AutomaticChoice withSigns(RoundCosts costs, int sliceLength, double loadMax, boolean keepsOverlap) {
+    private static AutomaticChoice withSigns(RoundCosts costs, long sliceLength, double loadMax, boolean keepsOverlap) {
         int most = smallest(1, sliceLength).fragments;
         int fewest = (int) Math.min(most, Math.max(1, Math.ceil(BlockSigns.OVERHEAD / loadMax - 1e-9)));
         AutomaticChoice best = costs.planned(new AutomaticChoice(1, fewest, 1));
@@ -79,7 +79,7 @@ public record AutomaticChoice(int steps, int fragments, int bits, boolean overla
         return best;
     }
 
-    private boolean isLarge(RoundCosts costs, int sliceLength) {
+    private boolean isLarge(RoundCosts costs, long sliceLength) {
         return sliceLength / fragments > LARGE_ENTRIES && costs.expectedSteps(this) >= 2 * costs.leastSteps(1);
     }
 

@@ -50,11 +50,11 @@ public final class Calibration {
     private long measuredNanos;
 
     /** @param process a number that no other hub of this run has */
-    public Calibration(RoundRule rule, SliceLayout slices, int dimension, UplinkFactors factors, long process) {
+    public Calibration(RoundRule rule, SliceLayout slices, long dimension, UplinkFactors factors, long process) {
         rank = factors.rank();
         this.rule = rule;
         this.slices = slices;
-        int sliceLength = slices.widest(dimension);
+        long sliceLength = slices.widest(dimension);
         // An only host's answers have their own direction, and its last part's answer follows all uplinks. Several
         // hosts send both.
         double uplinks = sliceLength * (1 + factors.assumedBitsPerEntry());

@@ -52,7 +52,7 @@ final class Chooser implements Search {
     /** It must also have been good for so many measurements in a row, unless it is the first. */
     private static final int CALM = 5;
 
-    private final int sliceLength;
+    private final long sliceLength;
     private final CostEstimate estimate;
     private final Ceiling ceiling = new Ceiling();
     private long measurements;
@@ -69,7 +69,7 @@ final class Chooser implements Search {
     private double announcedLateness;
     private Measurement news;
 
-    Chooser(int sliceLength, CostEstimate estimate) {
+    Chooser(long sliceLength, CostEstimate estimate) {
         this.sliceLength = sliceLength;
         this.estimate = estimate;
     }

@@ -38,7 +38,7 @@ final class CostEstimate {
     /** The same if the loop's pause forbids larger messages. The run can then gain little, and so tries it rarely. */
     private static final double HIDDEN_BY_PAUSE = 0.995;
 
-    private final int sliceLength;
+    private final long sliceLength;
     private final Traffic traffic;
     private final CostLine exchanges = new CostLine();
     private final CostLine pauses = new CostLine();
@@ -55,7 +55,7 @@ final class CostEstimate {
 
     private boolean isGuess;
 
-    CostEstimate(int sliceLength, Traffic traffic) {
+    CostEstimate(long sliceLength, Traffic traffic) {
         this.sliceLength = sliceLength;
         this.traffic = traffic;
     }

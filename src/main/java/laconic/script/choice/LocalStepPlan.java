@@ -3,8 +3,8 @@ package laconic.script.choice;
 import java.util.List;
 import laconic.compress.Fragments;
 import laconic.compress.Senders;
+import laconic.math.ModelLayer;
 import laconic.node.slice.SliceLayout;
-import laconic.objective.Layer;
 
 /**
  * How many local steps a worker takes in a round, which coordinates it sends, and how it merges the server's answer into its model.
@@ -52,7 +52,7 @@ public record LocalStepPlan(
     }
 
     /** The automatic settings of a run; null if the experiment fixes the settings. */
-    public RoundSettings automatic(List<Layer> layers, boolean ownData) {
+    public RoundSettings automatic(List<ModelLayer> layers, boolean ownData) {
         if (steps != AUTO) {
             return null;
         }
@@ -61,24 +61,20 @@ public record LocalStepPlan(
         }
         return fragments == 0
                 ? new EarlierChoice()
-                : new SettingsSchedule(slices, dimension(layers), factors(layers, ownData), !gossips());
+                : new SettingsSchedule(slices, ModelLayer.size(layers), factors(layers, ownData), !gossips());
     }
 
     /** The hub's side of a {@link SettingsSchedule}; null for other settings. */
-    public Calibration calibration(List<Layer> layers, boolean ownData, long process) {
+    public Calibration calibration(List<ModelLayer> layers, boolean ownData, long process) {
         return measuresRounds()
-                ? new Calibration(rule, slices, dimension(layers), factors(layers, ownData), process)
+                ? new Calibration(rule, slices, ModelLayer.size(layers), factors(layers, ownData), process)
                 : null;
     }
 
-    private UplinkFactors factors(List<Layer> layers, boolean ownData) {
+    private UplinkFactors factors(List<ModelLayer> layers, boolean ownData) {
         return ownData && rule instanceof ServerRule
-                ? UplinkFactors.of(layers, slices.bounds(dimension(layers)))
+                ? UplinkFactors.of(layers, slices.bounds(ModelLayer.size(layers)))
                 : UplinkFactors.NONE;
-    }
-
-    private static int dimension(List<Layer> layers) {
-        return layers.stream().mapToInt(Layer::size).sum();
     }
 
     /** The settings of a built-in problem; null unless they change. */
@@ -87,7 +83,7 @@ public record LocalStepPlan(
     }
 
     /** @param automatic null if the experiment fixes the settings, or if no worker is on this machine */
-    public Fragments fragments(int dimension, RoundSettings automatic) {
+    public Fragments fragments(long dimension, RoundSettings automatic) {
         return automatic == null
                 ? new Fragments(
                         slices.bounds(dimension), round -> rule.fragments(Math.max(1, fragments)), round -> 1, senders)

@@ -28,7 +28,7 @@ public final class SettingsSchedule implements RoundSettings {
     private Calibration.Decision decision;
 
     /** @param spreadsUplinks false in gossip, where neighbours must send the same coordinates */
-    public SettingsSchedule(SliceLayout slices, int dimension, UplinkFactors factors, boolean spreadsUplinks) {
+    public SettingsSchedule(SliceLayout slices, long dimension, UplinkFactors factors, boolean spreadsUplinks) {
         this(
                 AutomaticChoice.smallest(1, slices.widest(dimension)),
                 new UplinkSchedule(dimension, factors),

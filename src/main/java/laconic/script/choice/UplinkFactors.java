@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.stream.LongStream;
 import laconic.compress.Fragments;
 import laconic.compress.Tiling;
-import laconic.objective.Layer;
+import laconic.math.ModelLayer;
 
 /**
  * The part of low rank that the automatic settings send before an uplink's signs, and its cost.
@@ -12,7 +12,7 @@ import laconic.objective.Layer;
  * @param tiling of the whole model; null if the uplinks have only signs
  * @param bounds of the slices
  */
-public record UplinkFactors(Tiling tiling, int[] bounds) {
+public record UplinkFactors(Tiling tiling, long[] bounds) {
 
     public static final UplinkFactors NONE = new UplinkFactors(null, null);
 
@@ -28,19 +28,10 @@ public record UplinkFactors(Tiling tiling, int[] bounds) {
     /** The factors' share of an uplink depends on the fragments. Until trials have measured the exchanges, so many are assumed. */
     private static final int ASSUMED_FRAGMENTS = 10;
 
-    public static UplinkFactors of(List<Layer> layers, int[] bounds) {
-        int size = bounds[bounds.length - 1];
+    public static UplinkFactors of(List<ModelLayer> layers, long[] bounds) {
+        long size = bounds[bounds.length - 1];
         int rank = size < LARGE ? Tiling.RANK_MAX : size < HUGE ? Tiling.RANK_OF_ONE_PASS : 1;
-        return new UplinkFactors(tiling(rank, layers), bounds);
-    }
-
-    /** The tiling of a model with these layers. */
-    public static Tiling tiling(int rank, List<Layer> layers) {
-        return Tiling.of(
-                rank,
-                layers.stream()
-                        .map(layer -> new Tiling.Matrix(layer.offset(), layer.rows(), layer.cols()))
-                        .toList());
+        return new UplinkFactors(Tiling.of(rank, layers), bounds);
     }
 
     /** 0 for no such part. */

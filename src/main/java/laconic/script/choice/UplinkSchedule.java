@@ -47,7 +47,7 @@ final class UplinkSchedule {
 
     private static final int NOBODY = -1;
 
-    private final int dimension;
+    private final long dimension;
     private final UplinkFactors factors;
     /** The turns by their first round. */
     private final TreeMap<Long, Integer> schedule = new TreeMap<>();
@@ -62,7 +62,7 @@ final class UplinkSchedule {
     /** The worker that the user knows to be slow. */
     private int told = NOBODY;
 
-    UplinkSchedule(int dimension, UplinkFactors factors) {
+    UplinkSchedule(long dimension, UplinkFactors factors) {
         this.factors = factors;
         this.dimension = dimension;
         schedule.put(Long.MIN_VALUE, 1);

@@ -23,9 +23,9 @@ import java.util.stream.IntStream;
 import laconic.compress.coding.Chunks;
 import laconic.compress.coding.DecodeException;
 import laconic.compress.coding.Records;
+import laconic.math.ModelSpan;
 import laconic.math.Ranges;
 import laconic.math.SeededRandomness;
-import laconic.math.Span;
 import laconic.node.Message;
 import laconic.node.Outbox;
 import laconic.node.Plan;
@@ -176,17 +176,17 @@ public final class RemoteCalls {
     }
 
     /** A vector of this length, whose spans are encoded on demand. */
-    public static Bulk vector(int length, int bytesEach, Function<Span, byte[]> encoded) {
-        int some = Math.max(FIRST_PIECE / bytesEach, Math.min(PIECE / bytesEach, length / MODEL_PIECES));
-        IntFunction<Span> span = k -> new Span(k * some, (int) Math.min(length, (k + 1L) * some));
-        return new Bulk(0, onDemand((length - 1) / some + 1, k -> encoded.apply(span.apply(k))));
+    public static Bulk vector(long length, int bytesEach, Function<ModelSpan, byte[]> encoded) {
+        int some = Math.clamp(length / MODEL_PIECES, FIRST_PIECE / bytesEach, PIECE / bytesEach);
+        List<ModelSpan> spans = ModelSpan.all(length).pieces(some);
+        return new Bulk(0, onDemand(spans.size(), k -> encoded.apply(spans.get(k))));
     }
 
     /** The model of a round, as little-endian numbers. */
     public static Bulk model(long round, Ranges model, boolean isFloat64) {
         int size = isFloat64 ? Double.BYTES : Float.BYTES;
         Bulk numbers = vector(model.length(), size, span -> {
-            ByteBuffer bytes = ByteBuffer.allocate(size * span.length()).order(ByteOrder.LITTLE_ENDIAN);
+            ByteBuffer bytes = ByteBuffer.allocate(size * (int) span.length()).order(ByteOrder.LITTLE_ENDIAN);
             DoubleConsumer put = isFloat64 ? bytes::putDouble : value -> bytes.putFloat((float) value);
             model.each(
                     span.from(),

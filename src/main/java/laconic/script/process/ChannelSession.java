@@ -95,15 +95,16 @@ final class ChannelSession {
         JsonNode begun = ask(begin, JsonChannel.NO_BYTES);
         long dimension = begun.get("dimension").longValue();
         long state = begun.get("state").longValue();
-        if (Math.max(dimension, state) > ModelDescription.DIMENSION_MAX) {
+        int range = begun.path("range").intValue();
+        if (range == 0 && Math.max(dimension, state) > ModelDescription.ARRAY_MAX) {
             throw new IOException("the model has " + dimension + " parameters and a state of " + state
-                    + " numbers: at most " + ModelDescription.DIMENSION_MAX + " are possible");
+                    + " numbers: a served model can have at most " + ModelDescription.ARRAY_MAX
+                    + ", and a training loop with laconic.sync any number");
         }
         if (begun.path("loop").asBoolean() && begun.path("loop_protocol").asInt() != LOOP_PROTOCOL) {
             throw new IOException(
                     source + " has the Python package of another release: take the one that came with Laconic");
         }
-        int range = begun.path("range").intValue();
         Precision precision = Precision.FLOAT32;
         if (setup.keepsFloat64() && begun.path("float64").asBoolean()) {
             ask(Map.of("do", "widen"), JsonChannel.NO_BYTES);
@@ -111,7 +112,7 @@ final class ChannelSession {
         }
         memory = new SharedMemory(file, range > 0 ? 2L * range : 2 * dimension + state, precision);
         transfer = range > 0
-                ? new VectorTransfer.ByRanges(memory, (int) dimension, range, precision)
+                ? new VectorTransfer.ByRanges(memory, dimension, range, precision)
                 : new VectorTransfer.Whole(
                         memory, (int) dimension, (int) Math.max(setup.range(), dimension / ScriptSetup.RANGES_MAX));
         model = ModelDescription.of(begun, precision, first ? transfer.start(this) : null);

@@ -11,6 +11,7 @@ import laconic.compress.Payload;
 import laconic.compress.coding.DecodeException;
 import laconic.compress.coding.StateReader;
 import laconic.compress.coding.StateWriter;
+import laconic.math.ModelSpan;
 import laconic.math.Ranges;
 import laconic.math.Span;
 import laconic.math.StateVector;
@@ -57,7 +58,7 @@ final class LoopModel extends WorkerModel<LoopModel.Result> {
     }
 
     @Override
-    public List<Span> serve(boolean thisRound, boolean nextRound) {
+    public List<ModelSpan> serve(boolean thisRound, boolean nextRound) {
         RoundSettings automatic = processes.automatic();
         return vector.serve(round(), thisRound, nextRound && automatic != null && automatic.reportsAhead(round()));
     }
@@ -66,7 +67,7 @@ final class LoopModel extends WorkerModel<LoopModel.Result> {
     Answer<Result> ask(long round, RequestParameters x, Ranges z, Result spare, List<Answer<Result>> earlier) {
         for (Answer<Result> each : earlier) {
             if (each.result().copy == null) {
-                double[] displacement = new double[model.dimension()];
+                double[] displacement = new double[Math.toIntExact(model.dimension())];
                 read(each, 0, displacement);
                 each.result().copy = Oracle.Gradient.of(displacement);
             }
@@ -118,11 +119,11 @@ final class LoopModel extends WorkerModel<LoopModel.Result> {
                 (first, count, into, at) -> check(answer, vector.displacement(answer.x(), first, count, into, at)));
     }
 
-    private void read(Answer<Result> answer, int first, double[] into) {
+    private void read(Answer<Result> answer, long first, double[] into) {
         check(answer, vector.displacement(answer.x(), first, into));
     }
 
-    private void check(Answer<Result> answer, int coordinate) {
+    private void check(Answer<Result> answer, long coordinate) {
         if (coordinate >= 0) {
             throw notFinite(answer, coordinate);
         }
@@ -163,12 +164,12 @@ final class LoopModel extends WorkerModel<LoopModel.Result> {
     }
 
     @Override
-    public void beforeChange(int offset, StateVector x, Span span, Payload counted) {
+    public void beforeChange(long offset, StateVector x, Span span, Payload counted) {
         vector.beforeChange(offset, x, span, counted);
     }
 
     @Override
-    public void beforeAdding(int offset, StateVector x, Payload increment, double rate) {
+    public void beforeAdding(long offset, StateVector x, Payload increment, double rate) {
         vector.beforeAdding(offset, x, increment, rate);
     }
 

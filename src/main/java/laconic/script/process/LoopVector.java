@@ -19,6 +19,7 @@ import laconic.compress.coding.StateReader;
 import laconic.compress.coding.StateWriter;
 import laconic.math.FloatProductKernels;
 import laconic.math.Kernels;
+import laconic.math.ModelSpan;
 import laconic.math.Ranges;
 import laconic.math.Span;
 import laconic.math.StateVector;
@@ -57,9 +58,9 @@ public final class LoopVector {
      *
      * @param detached the values, if the loop owned the vector when they had to be written; else null, and the vector has them
      */
-    private record Held(Span span, Numbers detached) {}
+    private record Held(ModelSpan span, Numbers detached) {}
 
-    private final int dimension;
+    private final long dimension;
     private final Precision precision;
     private final LocalStepPlan plan;
     private final Fragments fragments;
@@ -67,15 +68,15 @@ public final class LoopVector {
     private final Kernels kernels;
 
     /** The held spans by their first coordinates. They do not overlap. */
-    private final TreeMap<Integer, Held> held = new TreeMap<>();
+    private final TreeMap<Long, Held> held = new TreeMap<>();
 
     /** With the automatic settings these take the place of {@link #held}, while only messages change the model. The keys are the ranges' offsets. */
-    private final TreeMap<Integer, PayloadSum> sums = new TreeMap<>();
+    private final TreeMap<Long, PayloadSum> sums = new TreeMap<>();
 
     /** The coordinates of the next report; null for those of its own round. */
-    private List<Span> served;
+    private List<ModelSpan> served;
 
-    private List<Span> reported = List.of();
+    private List<ModelSpan> reported = List.of();
     private Window window;
     private BitsFile bits;
     private boolean sendsBits;
@@ -86,7 +87,8 @@ public final class LoopVector {
     private CompletableFuture<?> pendingRequest = CompletableFuture.completedFuture(null);
 
     /** @param besideProcess the only folder that an attached process is known to share; null for a child process */
-    public LoopVector(int dimension, Precision precision, LocalStepPlan plan, Fragments fragments, Path besideProcess) {
+    public LoopVector(
+            long dimension, Precision precision, LocalStepPlan plan, Fragments fragments, Path besideProcess) {
         this.precision = precision;
         this.dimension = dimension;
         this.plan = plan;
@@ -107,7 +109,7 @@ public final class LoopVector {
         return window;
     }
 
-    private List<Window.Placed> place(Span span) {
+    private List<Window.Placed> place(ModelSpan span) {
         try {
             return window().place(span);
         } catch (IOException e) {
@@ -124,20 +126,20 @@ public final class LoopVector {
     }
 
     private DeclinedException noRoom(IOException e) {
-        long megabytes = (long) precision.bytes() * dimension >> 20;
+        long megabytes = precision.bytes() * dimension >> 20;
         return new DeclinedException("the temporary folder needs room for " + megabytes + " MB: " + e.getMessage());
     }
 
     /** Work on {@code count} coordinates from {@code from} on, which {@code numbers} has from {@code at} on. */
     private interface Pass {
-        void over(ScratchBlock block, int from, int count, Numbers numbers, int at);
+        void over(ScratchBlock block, long from, int count, Numbers numbers, long at);
     }
 
-    private void inWindow(Span span, Pass pass) {
+    private void inWindow(ModelSpan span, Pass pass) {
         place(span).forEach(each -> run(each.span(), window.memory(), each.at(), pass));
     }
 
-    private static void run(Span span, Numbers numbers, int at, Pass pass) {
+    private static void run(ModelSpan span, Numbers numbers, long at, Pass pass) {
         ScratchBlock.inParallel(
                 span.length(), (block, done, count) -> pass.over(block, span.from() + done, count, numbers, at + done));
     }
@@ -161,17 +163,17 @@ public final class LoopVector {
     }
 
     /** As {@link laconic.node.Gradients#serve}, for the next {@link #prepare}. */
-    List<Span> serve(long round, boolean thisRound, boolean nextRound) {
-        List<Span> own = thisRound ? fragments.spans(round) : List.of();
-        List<Span> next = nextRound ? fragments.spans(round + 1) : List.of();
-        served = Span.union(Stream.concat(own.stream(), next.stream()).toList());
+    List<ModelSpan> serve(long round, boolean thisRound, boolean nextRound) {
+        List<ModelSpan> own = thisRound ? fragments.spans(round) : List.of();
+        List<ModelSpan> next = nextRound ? fragments.spans(round + 1) : List.of();
+        served = ModelSpan.union(Stream.concat(own.stream(), next.stream()).toList());
         return next;
     }
 
     /** Writes the change that the loop must add, and returns the fields of a round's request. x is the round's model, and z is x − x⁰. */
     public Map<String, Object> prepare(long round, Parameters x, Ranges z) {
         boolean merges = valid && !pendingRequest.isCompletedExceptionally();
-        List<Span> changed = new ArrayList<>();
+        List<ModelSpan> changed = new ArrayList<>();
         if (merges && plan.residualInModel()) {
             for (PayloadSum sum : sums.values()) {
                 if (!sendsBits || !bits().offer(sum)) {
@@ -181,14 +183,14 @@ public final class LoopVector {
             }
             held.values().forEach(each -> changed.add(writeChange(each, Parameters.of(z))));
         } else if (merges) {
-            changed.add(writeChange(new Held(Span.all(dimension), null), x));
+            changed.add(writeChange(new Held(ModelSpan.all(dimension), null), x));
         }
-        List<int[]> toMerge = described(changed);
+        List<long[]> toMerge = described(changed);
         invalidate();
         clearWindow(); // The loop merges before it reports.
         reported = plan.residualInModel()
                 ? Objects.requireNonNullElseGet(served, () -> fragments.spans(round))
-                : List.of(Span.all(dimension));
+                : List.of(ModelSpan.all(dimension));
         return Map.ofEntries(
                 Map.entry("vector", window.path().toString()),
                 Map.entry("merge", merges),
@@ -225,7 +227,7 @@ public final class LoopVector {
     }
 
     /** Replaces the held values by those of {@code next}, minus the held ones. */
-    private Span writeChange(Held before, Parameters next) {
+    private ModelSpan writeChange(Held before, Parameters next) {
         inWindow(before.span, (block, from, count, memory, at) -> {
             precision.read(next, from, block, count);
             if (before.detached == null) {
@@ -239,14 +241,14 @@ public final class LoopVector {
     }
 
     /** Ascending spans, each as its two bounds and its index in the window. Neighbours become one. */
-    private List<int[]> described(List<Span> spans) {
-        List<int[]> triples = new ArrayList<>();
+    private List<long[]> described(List<ModelSpan> spans) {
+        List<long[]> triples = new ArrayList<>();
         spans.stream().flatMap(span -> place(span).stream()).forEach(each -> {
-            int[] last = triples.isEmpty() ? null : triples.getLast();
+            long[] last = triples.isEmpty() ? null : triples.getLast();
             if (last != null && last[1] == each.span().from() && last[2] + last[1] - last[0] == each.at()) {
                 last[1] = each.span().to();
             } else {
-                triples.add(new int[] {each.span().from(), each.span().to(), each.at()});
+                triples.add(new long[] {each.span().from(), each.span().to(), each.at()});
             }
         });
         return triples;
@@ -257,18 +259,18 @@ public final class LoopVector {
      *
      * @return the first coordinate that is not finite; −1 for none
      */
-    public int displacement(Parameters x, int offset, double[] into) {
-        for (Span each : reported) {
-            Span span = each.and(new Span(offset, offset + into.length));
+    public long displacement(Parameters x, long offset, double[] into) {
+        for (ModelSpan each : reported) {
+            ModelSpan span = each.and(new ModelSpan(offset, offset + into.length));
             AtomicBoolean finite = new AtomicBoolean(true);
             inWindow(span, (block, from, count, memory, at) -> {
                 readDisplacement(x, block, from, count, memory, at);
-                if (!precision.widen(kernels, block, count, into, from - offset)) {
+                if (!precision.widen(kernels, block, count, into, (int) (from - offset))) {
                     finite.set(false);
                 }
             });
-            for (int j = span.from(); !finite.get(); j++) {
-                if (!Double.isFinite(into[j - offset])) {
+            for (long j = span.from(); !finite.get(); j++) {
+                if (!Double.isFinite(into[(int) (j - offset)])) {
                     return j;
                 }
             }
@@ -280,25 +282,26 @@ public final class LoopVector {
      * The same in float32, for a loop that merges. {@code length} coordinates go to {@code into} from {@code to} on, with zeros for those
      * that the loop has not reported. Several threads may read at once.
      */
-    public int displacement(Parameters x, int first, int length, float[] into, int to) {
+    public long displacement(Parameters x, long first, int length, float[] into, int to) {
         FloatProductKernels floats = FloatProductKernels.of(dimension);
         Pass subtract = (block, from, count, memory, at) -> {
+            int index = to + (int) (from - first);
             if (precision == Precision.FLOAT32) {
-                x.read(from, count, into, to + from - first);
+                x.read(from, count, into, index);
                 precision.get(memory, at, block, count);
-                floats.add(-1, block.narrow, 0, count, into, to + from - first);
+                floats.add(-1, block.narrow, 0, count, into, index);
             } else {
                 readDisplacement(x, block, from, count, memory, at);
-                kernels.narrow(block.wide, 0, count, into, to + from - first);
+                kernels.narrow(block.wide, 0, count, into, index);
             }
         };
         int done = 0;
-        for (Span each : reported) {
-            Span span = each.and(new Span(first, first + length));
+        for (ModelSpan each : reported) {
+            ModelSpan span = each.and(new ModelSpan(first, first + length));
             if (!span.isEmpty()) {
-                Arrays.fill(into, to + done, to + span.from() - first, 0);
+                Arrays.fill(into, to + done, to + (int) (span.from() - first), 0);
                 inWindow(span, subtract);
-                done = span.to() - first;
+                done = (int) (span.to() - first);
             }
         }
         Arrays.fill(into, to + done, to + length, 0);
@@ -311,7 +314,7 @@ public final class LoopVector {
         return -1;
     }
 
-    private void readDisplacement(Parameters x, ScratchBlock block, int from, int count, Numbers memory, int at) {
+    private void readDisplacement(Parameters x, ScratchBlock block, long from, int count, Numbers memory, long at) {
         if (plan.merges()) {
             precision.read(x, from, block, count);
             precision.subtract(memory, at, block, count);
@@ -321,19 +324,19 @@ public final class LoopVector {
     }
 
     /** As {@link laconic.node.Gradients#beforeChange}. Without fragments whole ranges are held, as the checkpoint's format needs it. */
-    public void beforeChange(int offset, StateVector z, Span span, Payload counted) {
-        Span wanted = (plan.fragments() == 0 ? Span.all(z.length()) : span).shifted(offset);
+    public void beforeChange(long offset, StateVector z, Span span, Payload counted) {
+        ModelSpan wanted = (plan.fragments() == 0 ? Span.all(z.length()) : span).inModel(offset);
         if (wanted.isEmpty() || counted != null && !sums.containsKey(offset) && addsToSum(offset, z, counted, 1)) {
             return;
         }
         holdSums();
-        for (int from = wanted.from(); valid && from < wanted.to(); ) {
-            Map.Entry<Integer, Held> before = held.floorEntry(from);
+        for (long from = wanted.from(); valid && from < wanted.to(); ) {
+            Map.Entry<Long, Held> before = held.floorEntry(from);
             if (before != null && before.getValue().span.to() > from) {
                 from = before.getValue().span.to();
             } else {
-                Integer next = held.higherKey(from);
-                Span gap = new Span(from, next == null ? wanted.to() : Math.min(next, wanted.to()));
+                Long next = held.higherKey(from);
+                ModelSpan gap = new ModelSpan(from, next == null ? wanted.to() : Math.min(next, wanted.to()));
                 hold(gap, difference(offset, z, counted));
                 from = gap.to();
             }
@@ -341,14 +344,14 @@ public final class LoopVector {
     }
 
     /** As {@link laconic.node.Gradients#beforeAdding}. */
-    public void beforeAdding(int offset, StateVector z, Payload increment, double rate) {
+    public void beforeAdding(long offset, StateVector z, Payload increment, double rate) {
         if (increment.span().isEmpty() || !addsToSum(offset, z, increment, rate)) {
             beforeChange(offset, z, increment.span(), null);
         }
     }
 
     /** A sum has other last bits than a difference of models, and a run with fixed settings must keep those. */
-    private boolean addsToSum(int offset, StateVector z, Payload payload, double rate) {
+    private boolean addsToSum(long offset, StateVector z, Payload payload, double rate) {
         boolean isAutomatic = plan.steps() == LocalStepPlan.AUTO && plan.fragments() != 0;
         boolean adds = isAutomatic && valid && held.isEmpty() && z.isPacked() && precision == Precision.FLOAT32;
         if (adds) {
@@ -363,14 +366,14 @@ public final class LoopVector {
     }
 
     /** The pass that writes z − c. */
-    private Pass difference(int offset, StateVector z, Payload counted) {
+    private Pass difference(long offset, StateVector z, Payload counted) {
         boolean byParts = counted != null && counted.hasParts();
         StateVector rest = counted == null || byParts ? z : StateVector.of(z.copy());
         if (rest != z) {
             counted.addTo(rest.doubles(), -1);
         }
         return (block, from, count, numbers, at) -> {
-            int first = from - offset;
+            int first = (int) (from - offset);
             if (byParts && z.isPacked() && precision == Precision.FLOAT32) {
                 z.read(first, count, block.narrow, 0);
                 counted.addTo(block.narrow, 0, -1, first, first + count);
@@ -385,7 +388,7 @@ public final class LoopVector {
         };
     }
 
-    private void hold(Span span, Pass pass) {
+    private void hold(ModelSpan span, Pass pass) {
         Numbers detached = pendingRequest.isDone() ? null : Numbers.zeros(span.length(), precision);
         held.put(span.from(), new Held(span, detached));
         if (detached == null) {
@@ -411,13 +414,14 @@ public final class LoopVector {
                 out.count(each.span.to());
             }
         }
-        for (Span piece : storedPieces()) {
-            out.vector(piece.length(), () -> {
-                double[] exact = new double[piece.length()];
+        for (ModelSpan piece : storedPieces()) {
+            int length = (int) piece.length();
+            out.vector(length, () -> {
+                double[] exact = new double[length];
                 inWindow(
                         piece,
                         (block, from, count, memory, at) ->
-                                memory.from(at, precision).read(0, count, exact, from - piece.from()));
+                                memory.from(at, precision).read(0, count, exact, (int) (from - piece.from())));
                 return exact;
             });
         }
@@ -430,38 +434,34 @@ public final class LoopVector {
             return;
         }
         for (int left = in.length(1); left > 0; left--) {
-            int from = in.size();
+            long from = in.count();
             if (from >= dimension) {
                 throw new DecodeException("coordinate " + from + " of " + dimension);
             }
             // Without fragments the ranges of a slice are held together, so the first of them stands for all.
-            int to = plan.fragments() != 0 ? in.size() : fragments.bounds()[fragments.sliceOf(from) + 1];
+            long to = plan.fragments() != 0 ? in.count() : fragments.bounds()[fragments.sliceOf(from) + 1];
             if (held.isEmpty() || held.lastEntry().getValue().span.to() <= from) {
-                held.put(from, new Held(new Span(from, to), null));
+                held.put(from, new Held(new ModelSpan(from, to), null));
             }
         }
-        for (Span piece : storedPieces()) {
-            double[] exact = new double[piece.length()];
+        for (ModelSpan piece : storedPieces()) {
+            double[] exact = new double[(int) piece.length()];
             in.vector(exact);
             inWindow(piece, (block, from, count, memory, at) -> {
-                System.arraycopy(exact, from - piece.from(), block.wide, 0, count);
+                System.arraycopy(exact, (int) (from - piece.from()), block.wide, 0, count);
                 precision.round(kernels, block, count);
                 precision.put(memory, at, block, count);
             });
         }
     }
 
-    private List<Span> storedPieces() {
-        List<Span> spans = plan.fragments() != 0 && plan.residualInModel()
+    private List<ModelSpan> storedPieces() {
+        List<ModelSpan> spans = plan.fragments() != 0 && plan.residualInModel()
                 ? held.values().stream().map(Held::span).toList()
-                : List.of(Span.all(dimension));
-        List<Span> pieces = new ArrayList<>();
-        for (Span span : spans) {
-            for (long from = span.from(); from < span.to(); from += CHECKPOINT_PIECE) {
-                pieces.add(new Span((int) from, (int) Math.min(span.to(), from + CHECKPOINT_PIECE)));
-            }
-        }
-        return pieces;
+                : List.of(ModelSpan.all(dimension));
+        return spans.stream()
+                .flatMap(span -> span.pieces(CHECKPOINT_PIECE).stream())
+                .toList();
     }
 
     public synchronized void discard() {

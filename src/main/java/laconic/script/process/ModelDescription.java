@@ -5,8 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalDouble;
 import java.util.stream.DoubleStream;
+import laconic.math.ModelLayer;
 import laconic.node.event.Devices.Device;
-import laconic.objective.Layer;
 import laconic.script.vector.Precision;
 import laconic.script.vector.StoredVector;
 
@@ -36,8 +36,8 @@ import laconic.script.vector.StoredVector;
  * @param device where the process computes
  */
 public record ModelDescription(
-        List<Layer> layers,
-        List<Layer> unstacked,
+        List<ModelLayer> layers,
+        List<ModelLayer> unstacked,
         List<Integer> rows,
         int test,
         int state,
@@ -58,8 +58,8 @@ public record ModelDescription(
         Precision precision,
         Device device) {
 
-    /** Limited by the length of a Java array. */
-    static final int DIMENSION_MAX = Integer.MAX_VALUE - VectorTransfer.BLOCK * 2;
+    /** The most parameters of a model that is held in one array. */
+    public static final int ARRAY_MAX = Integer.MAX_VALUE - VectorTransfer.BLOCK * 2;
 
     /** A tensor of three dimensions is taken for a convolution if its last one is no longer than this. */
     private static final int KERNEL_MAX = 31;
@@ -78,9 +78,8 @@ public record ModelDescription(
     }
 
     /** The number of coordinates d of x. */
-    public int dimension() {
-        Layer last = layers.getLast();
-        return last.offset() + last.size();
+    public long dimension() {
+        return layers.getLast().span().to();
     }
 
     /** Describes the first layer in which the other model differs; null if all are equal. */
@@ -102,17 +101,17 @@ public record ModelDescription(
 
     /** Parses the reply to {@code begin}. */
     static ModelDescription of(JsonNode begun, Precision precision, StoredVector start) {
-        List<Layer> layers = new ArrayList<>();
-        List<Layer> unstacked = new ArrayList<>();
-        int offset = 0;
+        List<ModelLayer> layers = new ArrayList<>();
+        List<ModelLayer> unstacked = new ArrayList<>();
+        long offset = 0;
         for (JsonNode layer : begun.get("layers")) {
             JsonNode shape = layer.get("shape");
-            int size = shape.valueStream().mapToInt(JsonNode::intValue).reduce(1, (a, b) -> a * b);
-            int rows = shape.size() > 1 ? shape.get(0).intValue() : 1;
-            layers.add(new Layer(layer.get("name").textValue(), offset, rows, size / rows));
-            boolean isStack = shape.size() == 3 && shape.get(2).intValue() > KERNEL_MAX;
-            int allRows = isStack ? rows * shape.get(1).intValue() : rows;
-            unstacked.add(new Layer(layer.get("name").textValue(), offset, allRows, size / allRows));
+            long size = shape.valueStream().mapToLong(JsonNode::longValue).reduce(1, (a, b) -> a * b);
+            long rows = shape.size() > 1 ? shape.get(0).longValue() : 1;
+            layers.add(new ModelLayer(layer.get("name").textValue(), offset, rows, size / rows));
+            boolean isStack = shape.size() == 3 && shape.get(2).longValue() > KERNEL_MAX;
+            long allRows = isStack ? rows * shape.get(1).longValue() : rows;
+            unstacked.add(new ModelLayer(layer.get("name").textValue(), offset, allRows, size / allRows));
             offset += size;
         }
         return new ModelDescription(

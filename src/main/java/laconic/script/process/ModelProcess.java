@@ -107,7 +107,7 @@ public final class ModelProcess implements AutoCloseable {
             ScriptRequest scriptRequest, Parameters x, float[] state, float[] into) {
         return queue(() -> {
             ModelDescription model = begun.join();
-            int d = model.dimension();
+            long d = model.dimension();
             if (state.length != model.state() || into.length != d && into.length > 0) {
                 throw new IllegalArgumentException("vectors of " + state.length + " and " + into.length
                         + " numbers for a model of " + d + " with a state of " + model.state());

@@ -165,7 +165,7 @@ public final class ModelProcesses implements AutoCloseable {
     /** The vector of a worker's training loop. Like the loop, it outlives the worker's node. */
     synchronized LoopVector vector(int worker, LocalStepPlan plan) {
         ModelDescription model = begun().join();
-        int dimension = model.dimension();
+        long dimension = model.dimension();
         Path folder = launcher.canStart()
                 ? null
                 : launcher.script().file().toAbsolutePath().getParent();

@@ -60,12 +60,12 @@ final class RequestParameters implements Parameters {
     }
 
     @Override
-    public void read(int from, int count, float[] into, int at) {
+    public void read(long from, int count, float[] into, int at) {
         point.read(from, count, into, at);
     }
 
     @Override
-    public void read(int from, int count, double[] into, int at) {
+    public void read(long from, int count, double[] into, int at) {
         point.read(from, count, into, at);
     }
 

@@ -37,7 +37,8 @@ public final class ServedModel extends WorkerModel<ServedModel.Result> {
 
     @Override
     Answer<Result> ask(long round, RequestParameters x, Ranges z, Result spare, List<Answer<Result>> earlier) {
-        Result result = spare == null ? new Result(new float[model.dimension()], new float[model.state()]) : spare;
+        Result result =
+                spare == null ? new Result(new float[(int) model.dimension()], new float[model.state()]) : spare;
         state.committed(result.state);
         ScriptRequest request = localSteps == 0
                 ? new ScriptRequest.Gradient(worker, round)
@@ -59,8 +60,9 @@ public final class ServedModel extends WorkerModel<ServedModel.Result> {
         record(answer, ParallelPasses.sum(gradient.length, (from, to) -> isFinite(gradient, from, to) ? 0 : 1) == 0);
         return (first, into) -> {
             Kernels.over(
-                    into.length, (kernels, from, count) -> kernels.widen(gradient, first + from, count, into, from));
-            decay(answer, first, into);
+                    into.length,
+                    (kernels, from, count) -> kernels.widen(gradient, (int) first + from, count, into, from));
+            decay(answer, (int) first, into);
         };
     }
 

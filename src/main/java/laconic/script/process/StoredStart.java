@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  * Keeps a run's initial model x⁰ beside its checkpoints, which have only x − x⁰. A corrected script may build another initial model, as
  * when it draws one more random number before. The run's digest is the file's checksum.
  */
-record StoredStart(Path folder, int dimension, Precision precision, int range) {
+record StoredStart(Path folder, long dimension, Precision precision, int range) {
 
     private static final Logger LOG = LoggerFactory.getLogger("laconic.process");
 
@@ -89,7 +89,7 @@ record StoredStart(Path folder, int dimension, Precision precision, int range) {
     /** Null if there is no file of this model's size. */
     private StoredVector read() {
         int bytes = precision.bytes();
-        if (file().toFile().length() != (long) bytes * dimension) {
+        if (file().toFile().length() != bytes * dimension) {
             return null;
         }
         StoredVector start = new StoredVector(dimension, range, precision);

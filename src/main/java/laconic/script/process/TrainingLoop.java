@@ -129,7 +129,7 @@ public final class TrainingLoop implements Loop {
                 Objects.requireNonNullElse(machine.machineName(), "worker " + worker),
                 folder,
                 folders,
-                (long) Float.BYTES * machine.begun().join().dimension()));
+                Float.BYTES * machine.begun().join().dimension()));
         folders.ifPresent(each -> process.fields.put("spare", each.spare().toString()));
         folders.flatMap(any -> folder).ifPresent(each -> process.fields.put("stopped", new RunRecord(each).lastStop()));
         if (machine.isContinued() && !hasTrained()) {

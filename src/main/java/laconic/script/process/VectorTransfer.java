@@ -38,7 +38,7 @@ sealed interface VectorTransfer {
             float[] block = new float[Math.min(dimension, BLOCK)];
             for (long from = 0; from < dimension; from += BLOCK) {
                 int count = (int) Math.min(BLOCK, dimension - from);
-                x.read((int) from, count, block, 0);
+                x.read(from, count, block, 0);
                 memory.put(from, block, 0, count);
             }
             memory.put(2L * dimension, state, 0, state.length);
@@ -71,7 +71,7 @@ sealed interface VectorTransfer {
     final class ByRanges implements VectorTransfer {
 
         private final SharedMemory memory;
-        private final int dimension;
+        private final long dimension;
         private final int range;
         private final Precision precision;
         private final float[] narrow = new float[BLOCK];
@@ -79,7 +79,7 @@ sealed interface VectorTransfer {
         private Parameters x;
         private StoredVector start;
 
-        ByRanges(SharedMemory memory, int dimension, int range, Precision precision) {
+        ByRanges(SharedMemory memory, long dimension, int range, Precision precision) {
             this.precision = precision;
             this.memory = memory;
             this.dimension = dimension;
@@ -113,7 +113,7 @@ sealed interface VectorTransfer {
             for (int done = 0; done < count; done += BLOCK) {
                 int some = Math.min(BLOCK, count - done);
                 if (reads) {
-                    offer((int) first + done, some, slot + done);
+                    offer(first + done, some, slot + done);
                 } else {
                     start.append(precision.encode(memory.from(slot, precision), done, some));
                 }
@@ -121,7 +121,7 @@ sealed interface VectorTransfer {
             return JsonChannel.NO_BYTES;
         }
 
-        private void offer(int from, int count, long position) {
+        private void offer(long from, int count, long position) {
             if (precision == Precision.FLOAT64) {
                 x.read(from, count, wide, 0);
                 memory.put(position, wide, 0, count);

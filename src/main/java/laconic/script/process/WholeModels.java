@@ -33,7 +33,7 @@ final class WholeModels {
     private final ModelProcesses machine;
     private final LoopProcess process;
     private final Peers peers;
-    private final int dimension;
+    private final long dimension;
     private final Precision precision;
     private volatile Newest newest;
     private volatile CompletableFuture<?> copying = CompletableFuture.completedFuture(null);
@@ -137,7 +137,7 @@ final class WholeModels {
         Supplier<Parameters> toFile = () -> {
             StoredVector file = new StoredVector(dimension, machine.range(), precision);
             for (long from = 0; from < dimension && !it.x.isOverwritten(); from += VectorTransfer.BLOCK) {
-                file.append(precision.encode(it.x, (int) from, (int) Math.min(VectorTransfer.BLOCK, dimension - from)));
+                file.append(precision.encode(it.x, from, (int) Math.min(VectorTransfer.BLOCK, dimension - from)));
             }
             return file.values();
         };

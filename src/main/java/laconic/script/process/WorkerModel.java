@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
 import laconic.compress.NonFiniteException;
+import laconic.math.ModelLayer;
 import laconic.math.Ranges;
 import laconic.method.Oracle;
 import laconic.node.DeclinedException;
@@ -14,7 +15,6 @@ import laconic.node.Gradients;
 import laconic.node.Report;
 import laconic.node.evaluation.AsyncEvaluator;
 import laconic.node.event.Wording;
-import laconic.objective.Layer;
 import laconic.script.vector.Parameters;
 
 /**
@@ -146,10 +146,11 @@ public abstract sealed class WorkerModel<R> implements Gradients, AsyncEvaluator
     /** Copies the point, because the method may change it before the process has read it. */
     private Answer<R> atCopy(Ranges z) {
         Parameters point = processes.runStart().plus(z);
+        int dimension = Math.toIntExact(z.length());
         return answers.stream()
-                .filter(each -> each.x.equalsPoint(point, z.length()))
+                .filter(each -> each.x.equalsPoint(point, dimension))
                 .findFirst()
-                .orElseGet(() -> ask(RequestParameters.copyOf(point, z.length(), spare == null ? null : spare.x), z));
+                .orElseGet(() -> ask(RequestParameters.copyOf(point, dimension, spare == null ? null : spare.x), z));
     }
 
     private Answer<R> ask(RequestParameters x, Ranges z) {
@@ -212,8 +213,8 @@ public abstract sealed class WorkerModel<R> implements Gradients, AsyncEvaluator
     }
 
     /** Names the layer of a coordinate that holds an infinity or NaN. */
-    final NonFiniteException notFinite(Answer<R> answer, int coordinate) {
-        Layer layer = model.layers().stream()
+    final NonFiniteException notFinite(Answer<R> answer, long coordinate) {
+        ModelLayer layer = model.layers().stream()
                 .filter(each -> coordinate < each.offset() + each.size())
                 .findFirst()
                 .orElseThrow();

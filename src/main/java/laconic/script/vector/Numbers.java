@@ -1,64 +1,39 @@
 package laconic.script.vector;
 
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
-import java.util.ArrayList;
-import java.util.List;
+import static java.lang.foreign.ValueLayout.JAVA_DOUBLE;
+import static java.lang.foreign.ValueLayout.JAVA_FLOAT;
+
+import java.lang.foreign.MemorySegment;
 
 /** A vector of float32 or float64 numbers, on the heap or in a mapped file. Arrays copied to or from it must have the same type. */
 public sealed class Numbers permits SharedMemory {
 
-    /** Numbers in one buffer. A buffer holds at most 2 GB. */
-    static final int BUFFER = 1 << 27;
-
-    private final List<ByteBuffer> buffers = new ArrayList<>();
+    private final MemorySegment segment;
 
     /** A vector of {@code count} zeros on the heap. */
-    public static Numbers zeros(int count, Precision precision) {
-        Numbers zeros = new Numbers();
-        for (long at = 0; at < count; at += BUFFER) {
-            zeros.add(ByteBuffer.allocate((int) Math.min(BUFFER, count - at) * precision.bytes()));
-        }
-        return zeros;
+    public static Numbers zeros(long count, Precision precision) {
+        int words = Math.toIntExact(Math.ceilDiv(count * precision.bytes(), Long.BYTES));
+        return new Numbers(MemorySegment.ofArray(new long[words]));
     }
 
-    Numbers() {}
-
-    final void add(ByteBuffer buffer) {
-        buffers.add(buffer.order(ByteOrder.nativeOrder()));
-    }
-
-    @FunctionalInterface
-    private interface Copy {
-        void between(ByteBuffer buffer, int index, int done, int count);
+    Numbers(MemorySegment segment) {
+        this.segment = segment;
     }
 
     public void put(long position, float[] from, int at, int count) {
-        copy(
-                position,
-                count,
-                (buffer, index, done, some) -> buffer.asFloatBuffer().put(index, from, at + done, some));
+        MemorySegment.copy(from, at, segment, JAVA_FLOAT, Float.BYTES * position, count);
     }
 
     public void get(long position, float[] into, int at, int count) {
-        copy(
-                position,
-                count,
-                (buffer, index, done, some) -> buffer.asFloatBuffer().get(index, into, at + done, some));
+        MemorySegment.copy(segment, JAVA_FLOAT, Float.BYTES * position, into, at, count);
     }
 
     public void put(long position, double[] from, int at, int count) {
-        copy(
-                position,
-                count,
-                (buffer, index, done, some) -> buffer.asDoubleBuffer().put(index, from, at + done, some));
+        MemorySegment.copy(from, at, segment, JAVA_DOUBLE, Double.BYTES * position, count);
     }
 
     public void get(long position, double[] into, int at, int count) {
-        copy(
-                position,
-                count,
-                (buffer, index, done, some) -> buffer.asDoubleBuffer().get(index, into, at + done, some));
+        MemorySegment.copy(segment, JAVA_DOUBLE, Double.BYTES * position, into, at, count);
     }
 
     /** A view of float32 or float64 numbers from {@code position} on. */
@@ -66,14 +41,5 @@ public sealed class Numbers permits SharedMemory {
         return precision == Precision.FLOAT64
                 ? (Parameters.Wide) (from, count, into, at) -> get(position + from, into, at, count)
                 : (from, count, into, at) -> get(position + from, into, at, count);
-    }
-
-    private void copy(long position, int count, Copy copy) {
-        for (int done = 0; done < count; ) {
-            int index = (int) ((position + done) % BUFFER);
-            int some = Math.min(count - done, BUFFER - index);
-            copy.between(buffers.get((int) ((position + done) / BUFFER)), index, done, some);
-            done += some;
-        }
     }
 }

@@ -7,10 +7,10 @@ import laconic.math.Ranges;
 public interface Parameters {
 
     /** Writes the coordinates {@code from} … {@code from + count} − 1 to {@code into}, from {@code at} on. */
-    void read(int from, int count, float[] into, int at);
+    void read(long from, int count, float[] into, int at);
 
     /** Reads the coordinates as float64, without rounding. */
-    default void read(int from, int count, double[] into, int at) {
+    default void read(long from, int count, double[] into, int at) {
         float[] narrow = new float[count];
         read(from, count, narrow, 0);
         for (int j = 0; j < count; j++) {
@@ -28,22 +28,22 @@ public interface Parameters {
     }
 
     static Parameters of(float[] x) {
-        return (from, count, into, at) -> System.arraycopy(x, from, into, at, count);
+        return (from, count, into, at) -> System.arraycopy(x, (int) from, into, at, count);
     }
 
     static Parameters of(Ranges x) {
         return new Wide() {
             @Override
-            public void read(int from, int count, double[] into, int at) {
+            public void read(long from, int count, double[] into, int at) {
                 x.each(
                         from,
                         from + count,
                         (array, first, some, coordinate) ->
-                                System.arraycopy(array, first, into, at + coordinate - from, some));
+                                System.arraycopy(array, first, into, at + (int) (coordinate - from), some));
             }
 
             @Override
-            public void read(int from, int count, float[] into, int at) {
+            public void read(long from, int count, float[] into, int at) {
                 x.read(from, count, into, at);
             }
         };
@@ -54,10 +54,10 @@ public interface Parameters {
     interface Wide extends Parameters {
 
         @Override
-        void read(int from, int count, double[] into, int at);
+        void read(long from, int count, double[] into, int at);
 
         @Override
-        default void read(int from, int count, float[] into, int at) {
+        default void read(long from, int count, float[] into, int at) {
             double[] wide = new double[count];
             read(from, count, wide, 0);
             for (int j = 0; j < count; j++) {

@@ -5,7 +5,8 @@ import java.util.Arrays;
 import java.util.List;
 import laconic.compress.Payload;
 import laconic.compress.SignMessage;
-import laconic.math.Span;
+import laconic.math.FloatSource;
+import laconic.math.ModelSpan;
 import laconic.math.StateVector;
 
 /**
@@ -16,44 +17,44 @@ public final class PayloadSum {
 
     private record Term(Payload payload, double rate) {}
 
-    private final int offset;
+    private final long offset;
     private final StateVector model;
     private final List<Term> terms = new ArrayList<>();
-    private Span span = Span.EMPTY;
+    private ModelSpan span = ModelSpan.EMPTY;
 
     /** @param offset the range's first coordinate */
-    public PayloadSum(int offset, StateVector model) {
+    public PayloadSum(long offset, StateVector model) {
         this.offset = offset;
         this.model = model;
     }
 
     public void add(Payload payload, double rate) {
         terms.add(new Term(payload, rate));
-        span = span.hull(payload.span().shifted(offset));
+        span = span.hull(payload.span().inModel(offset));
     }
 
     /** The coordinates of the whole model outside which the sum is zero. */
-    public Span span() {
+    public ModelSpan span() {
         return span;
     }
 
     /** A view of the sum, by the coordinates of the whole model. */
     public Parameters values() {
-        return addedTo((from, count, into, at) -> Arrays.fill(into, at, at + count, 0), 1);
+        return addedTo((_, count, into, at) -> Arrays.fill(into, at, at + count, 0), 1);
     }
 
-    /** The messages, by the coordinates of the whole model; null unless all of them have signs. */
+    /** The messages; null unless all of them have signs. */
     List<SignStack> stacks() {
         List<SignStack.Term> signs = new ArrayList<>();
         for (Term each : terms) {
             SignMessage message = each.payload.asSigns();
             if (message != null) {
-                signs.add(new SignStack.Term(message.shifted(offset), each.rate));
+                signs.add(new SignStack.Term(message, each.rate));
             } else if (!each.payload.span().isEmpty()) {
                 return null;
             }
         }
-        return SignStack.of(signs);
+        return SignStack.of(offset, signs);
     }
 
     /** A view of the present model minus the sum. */
@@ -62,14 +63,15 @@ public final class PayloadSum {
         return addedTo(model::read, -1);
     }
 
-    private Parameters addedTo(Parameters base, int sign) {
+    private Parameters addedTo(FloatSource base, int sign) {
         List<Term> readable = terms.stream()
                 .map(each -> new Term(each.payload.inParts(), sign * each.rate))
                 .toList();
         return (from, count, into, at) -> {
-            base.read(from - offset, count, into, at);
+            int first = (int) (from - offset);
+            base.read(first, count, into, at);
             for (Term each : readable) {
-                each.payload.addTo(into, at, each.rate, from - offset, from - offset + count);
+                each.payload.addTo(into, at, each.rate, first, first + count);
             }
         };
     }

@@ -20,7 +20,7 @@ public enum Precision {
     }
 
     /** values := the coordinates of x from {@code from} on. */
-    public void read(Parameters x, int from, ScratchBlock block, int count) {
+    public void read(Parameters x, long from, ScratchBlock block, int count) {
         if (this == FLOAT32) {
             x.read(from, count, block.narrow, 0);
         } else {
@@ -78,7 +78,7 @@ public enum Precision {
     }
 
     /** The coordinates {@code from} … {@code from + count} − 1 of x as little-endian numbers. */
-    public byte[] encode(Parameters x, int from, int count) {
+    public byte[] encode(Parameters x, long from, int count) {
         ByteBuffer encoded = ByteBuffer.allocate(bytes() * count).order(ByteOrder.LITTLE_ENDIAN);
         if (this == FLOAT32) {
             float[] numbers = new float[count];

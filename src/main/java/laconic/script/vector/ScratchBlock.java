@@ -1,5 +1,6 @@
 package laconic.script.vector;
 
+import laconic.math.ModelSpan;
 import laconic.math.ParallelPasses;
 
 /**
@@ -15,7 +16,7 @@ public final class ScratchBlock {
     /** Work on the coordinates from {@code from} to {@code from + count} − 1. */
     @FunctionalInterface
     public interface Pass {
-        void over(ScratchBlock block, int from, int count);
+        void over(ScratchBlock block, long from, int count);
     }
 
     public final double[] wide = new double[LENGTH];
@@ -26,12 +27,14 @@ public final class ScratchBlock {
     private ScratchBlock() {}
 
     /** Runs a pass over {@code length} coordinates on all cores. */
-    public static void inParallel(int length, Pass pass) {
-        ParallelPasses.each(length, (from, to) -> {
-            ScratchBlock block = OWN.get();
-            for (int at = from; at < to; at += LENGTH) {
-                pass.over(block, at, Math.min(LENGTH, to - at));
-            }
-        });
+    public static void inParallel(long length, Pass pass) {
+        for (ModelSpan piece : ModelSpan.all(length).pieces(ModelSpan.LONGEST_PIECE)) {
+            ParallelPasses.each((int) piece.length(), (from, to) -> {
+                ScratchBlock block = OWN.get();
+                for (int at = from; at < to; at += LENGTH) {
+                    pass.over(block, piece.from() + at, Math.min(LENGTH, to - at));
+                }
+            });
+        }
     }
 }

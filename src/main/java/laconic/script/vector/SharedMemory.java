@@ -2,6 +2,7 @@ package laconic.script.vector;
 
 import java.io.Closeable;
 import java.io.IOException;
+import java.lang.foreign.Arena;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -12,13 +13,9 @@ public final class SharedMemory extends Numbers implements Closeable {
     private final FileChannel file;
 
     public SharedMemory(Path path, long numbers, Precision precision) throws IOException {
-        file = FileChannel.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE);
-        for (long at = 0; at < numbers; at += BUFFER) {
-            add(file.map(
-                    FileChannel.MapMode.READ_WRITE,
-                    at * precision.bytes(),
-                    Math.min(BUFFER, numbers - at) * precision.bytes()));
-        }
+        FileChannel opened = FileChannel.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE);
+        super(opened.map(FileChannel.MapMode.READ_WRITE, 0, numbers * precision.bytes(), Arena.ofAuto()));
+        file = opened;
     }
 
     /** Releases the memory without waiting for a garbage collection. Neither this JVM nor the process may use it afterwards. */

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.IntFunction;
 import laconic.compress.SignMessage;
+import laconic.math.ModelSpan;
 import laconic.math.ParallelPasses;
 
 /**
@@ -58,13 +59,13 @@ final class SignBatch {
         writeEach(k -> cells[k].masked(rows, firstRows[k]));
         writeEach(k -> cells[k].masks());
         writePlanes(planes, plane -> k -> cells[k].signs(plane));
-        List<int[]> products = writeProducts();
+        List<long[]> products = writeProducts();
         writePlanes(planes, plane -> k -> cells[k].scales(plane));
         write(ByteBuffer.allocate(Math.floorMod(-file.position(), Long.BYTES))); // It aligns the next batch.
-        List<int[]> spans = new ArrayList<>();
+        List<long[]> spans = new ArrayList<>();
         for (int k = 0; k < cells.length; k++) {
-            spans.add(
-                    new int[] {stacks.get(k).span().from(), stacks.get(k).span().to(), firstRows[k] * BLOCK});
+            ModelSpan span = stacks.get(k).span().inModel(stacks.get(k).offset());
+            spans.add(new long[] {span.from(), span.to(), firstRows[k] * BLOCK});
         }
         List<List<Number>> layers = stacks.getFirst().layers().stream()
                 .map(each -> List.<Number>of(each.rate(), each.planes()))
@@ -73,16 +74,18 @@ final class SignBatch {
         return Map.of("at", at, "rows", rows, "layers", layers, "masks", masks, "spans", spans, "products", products);
     }
 
-    private List<int[]> writeProducts() throws IOException {
-        List<int[]> products = new ArrayList<>();
+    private List<long[]> writeProducts() throws IOException {
+        List<long[]> products = new ArrayList<>();
         for (int k = 0; k < cells.length; k++) {
             int shift = firstRows[k] * BLOCK - stacks.get(k).span().from();
             for (SignStack.Term term : stacks.get(k).terms()) {
                 for (SignMessage.Product each : term.message().products()) {
                     writeFactor(each.left(), (float) term.rate());
                     writeFactor(each.right(), 1);
-                    int from = each.span().from();
-                    products.add(new int[] {from, each.span().to(), from + shift, each.columns(), each.rank()});
+                    ModelSpan span = each.span().inModel(stacks.get(k).offset());
+                    products.add(
+                            new long[] {span.from(), span.to(), each.span().from() + shift, each.columns(), each.rank()
+                            });
                 }
             }
         }

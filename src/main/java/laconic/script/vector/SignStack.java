@@ -12,9 +12,10 @@ import laconic.math.Span;
  * Messages of one {@link PayloadSum} that overlap each other. They lie on common <b>rows</b> of 256 coordinates, which count from the
  * span's first.
  *
+ * @param offset the first coordinate of the range, within which all spans count
  * @param terms in the order in which they are added
  */
-record SignStack(Span span, List<Term> terms) {
+record SignStack(long offset, Span span, List<Term> terms) {
 
     record Term(SignMessage message, double rate) {}
 
@@ -22,7 +23,7 @@ record SignStack(Span span, List<Term> terms) {
     record Layer(double rate, int planes) {}
 
     /** The stacks of these terms, ascending. */
-    static List<SignStack> of(List<Term> terms) {
+    static List<SignStack> of(long offset, List<Term> terms) {
         List<Span> spans = new ArrayList<>();
         terms.stream()
                 .map(each -> each.message.span())
@@ -33,6 +34,7 @@ record SignStack(Span span, List<Term> terms) {
                                 : spans.removeLast().hull(each)));
         return spans.stream()
                 .map(span -> new SignStack(
+                        offset,
                         span,
                         terms.stream()
                                 .filter(each -> !span.and(each.message.span()).isEmpty())

@@ -37,13 +37,13 @@ public final class StoredVector {
     private final ByteBuffer small;
 
     private final OpenFile file;
-    private int length;
+    private long length;
     private long digest;
 
     /** Creates an empty vector, to which {@link #append} adds the coordinates. */
-    public StoredVector(int dimension, int range, Precision precision) {
+    public StoredVector(long dimension, int range, Precision precision) {
         this.precision = precision;
-        small = dimension <= range ? ByteBuffer.allocate(precision.bytes() * dimension) : null;
+        small = dimension <= range ? ByteBuffer.allocate(precision.bytes() * (int) dimension) : null;
         file = small == null ? OpenFile.temporary() : null;
     }
 
@@ -82,7 +82,8 @@ public final class StoredVector {
 
     /** This vector in the pieces that {@link #append} takes. */
     public LoopRequest.Bulk encoded() {
-        return RemoteCalls.vector(length, precision.bytes(), it -> precision.encode(values(), it.from(), it.length()));
+        return RemoteCalls.vector(
+                length, precision.bytes(), it -> precision.encode(values(), it.from(), (int) it.length()));
     }
 
     /** As {@link OpenFile#replaceBy}, for a file that has {@link #encoded}. */
@@ -97,14 +98,14 @@ public final class StoredVector {
         return precision == Precision.FLOAT64 ? (Parameters.Wide) this::readDoubles : this::readFloats;
     }
 
-    private void readFloats(int from, int count, float[] into, int at) {
+    private void readFloats(long from, int count, float[] into, int at) {
         for (int done = 0; done < count; done += BLOCK / Float.BYTES) {
             int some = Math.min(BLOCK / Float.BYTES, count - done);
             block(from + done, some).asFloatBuffer().get(into, at + done, some);
         }
     }
 
-    private void readDoubles(int from, int count, double[] into, int at) {
+    private void readDoubles(long from, int count, double[] into, int at) {
         for (int done = 0; done < count; done += BLOCK / Double.BYTES) {
             int some = Math.min(BLOCK / Double.BYTES, count - done);
             block(from + done, some).asDoubleBuffer().get(into, at + done, some);
@@ -112,13 +113,14 @@ public final class StoredVector {
     }
 
     /** A buffer with these coordinates, which is valid until this thread's next call. */
-    private ByteBuffer block(int from, int count) {
+    private ByteBuffer block(long from, int count) {
         int size = precision.bytes();
         if (small != null) {
-            return ByteBuffer.wrap(small.array(), size * from, size * count).order(ByteOrder.LITTLE_ENDIAN);
+            return ByteBuffer.wrap(small.array(), size * (int) from, size * count)
+                    .order(ByteOrder.LITTLE_ENDIAN);
         }
         ByteBuffer bytes = BUFFER.get();
-        file.read((long) size * from, bytes.clear().limit(size * count));
+        file.read(size * from, bytes.clear().limit(size * count));
         return bytes.flip();
     }
 
@@ -142,7 +144,7 @@ public final class StoredVector {
                     from + start,
                     from + end,
                     (array, first, some, coordinate) ->
-                            Kernels.of(length).addRounded(array, first, some, into, at + coordinate - from));
+                            Kernels.of(length).addRounded(array, first, some, into, at + (int) (coordinate - from)));
         });
     }
 

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import laconic.math.Span;
+import laconic.math.ModelSpan;
 import laconic.store.TemporaryFolder;
 
 /**
@@ -18,7 +18,7 @@ import laconic.store.TemporaryFolder;
 public final class Window {
 
     /** A span of the vector, and the index in the memory at which it begins. */
-    public record Placed(Span span, int at) {}
+    public record Placed(ModelSpan span, long at) {}
 
     /** Space that must stay free in shared memory. Otherwise the file goes to disk. */
     private static final long SPARE_BYTES = 1L << 30;
@@ -29,16 +29,16 @@ public final class Window {
     private final RandomAccessFile file;
     private final SharedMemory memory;
     private final long entryBytes;
-    private final int dimension;
-    private final TreeMap<Integer, Placed> placed = new TreeMap<>();
+    private final long dimension;
+    private final TreeMap<Long, Placed> placed = new TreeMap<>();
 
     /** The numbers that are placed, and those for which the file has memory. */
-    private int used;
+    private long used;
 
-    private int allocated;
+    private long allocated;
 
     /** @param folder null for shared memory, if that has room for the whole vector */
-    public Window(Path folder, int dimension, Precision precision) throws IOException {
+    public Window(Path folder, long dimension, Precision precision) throws IOException {
         this.dimension = dimension;
         entryBytes = precision.bytes();
         path = Files.createTempFile(folder == null ? folderFor(entryBytes * dimension) : folder, "laconic-vector-", "");
@@ -61,22 +61,22 @@ public final class Window {
     }
 
     /** The places of a span's coordinates, in their order. Coordinates without a place get one. */
-    public List<Placed> place(Span span) throws IOException {
+    public List<Placed> place(ModelSpan span) throws IOException {
         List<Placed> parts = new ArrayList<>();
-        for (int from = span.from(); from < span.to(); ) {
-            Map.Entry<Integer, Placed> before = placed.floorEntry(from);
+        for (long from = span.from(); from < span.to(); ) {
+            Map.Entry<Long, Placed> before = placed.floorEntry(from);
             Placed around =
                     before != null && before.getValue().span.to() > from ? before.getValue() : add(from, span.to());
             parts.add(new Placed(
-                    new Span(from, Math.min(span.to(), around.span.to())), around.at + from - around.span.from()));
+                    new ModelSpan(from, Math.min(span.to(), around.span.to())), around.at + from - around.span.from()));
             from = around.span.to();
         }
         return parts;
     }
 
-    private Placed add(int from, int limit) throws IOException {
-        Integer next = placed.higherKey(from);
-        Placed added = new Placed(new Span(from, next == null ? limit : Math.min(next, limit)), used);
+    private Placed add(long from, long limit) throws IOException {
+        Long next = placed.higherKey(from);
+        Placed added = new Placed(new ModelSpan(from, next == null ? limit : Math.min(next, limit)), used);
         allocate(used + added.span.length());
         used += added.span.length();
         placed.put(from, added);
@@ -84,7 +84,7 @@ public final class Window {
     }
 
     /** A full disk must fail here, and not in the mapping. */
-    private void allocate(int numbers) throws IOException {
+    private void allocate(long numbers) throws IOException {
         if (numbers > allocated) {
             byte[] zeros = new byte[ZEROS_BYTES];
             file.seek(entryBytes * allocated);

@@ -70,7 +70,7 @@ final class SliceShadows implements SlicedNode.Observer {
                 setup.slices().methods().get(slice),
                 setup.plans().apply(slice),
                 setup.participation().sampling(),
-                worker -> recorded(worker, setup.slices().bounds()[slice]));
+                worker -> recorded(worker, (int) setup.slices().bounds()[slice]));
         shadows.put(List.of(slice, term), new Shadow(plain, new ArrayList<>(), new ArrayList<>()));
         return plain;
     }
@@ -130,7 +130,7 @@ final class SliceShadows implements SlicedNode.Observer {
             public Oracle.Gradient gradient(Ranges x) {
                 Oracle.Gradient gradient = source.gradient(x);
                 if (gradient != null) {
-                    double[] whole = new double[x.length()];
+                    double[] whole = new double[(int) x.length()];
                     gradient.read(0, whole);
                     gradients
                             .computeIfAbsent(List.of((long) worker, round), absent -> new ArrayDeque<>())

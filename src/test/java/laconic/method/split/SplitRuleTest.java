@@ -17,13 +17,14 @@ import laconic.compress.FragmentCompressor;
 import laconic.compress.Identity;
 import laconic.compress.Payload;
 import laconic.compress.Wire;
+import laconic.math.ModelLayer;
+import laconic.math.ModelSpan;
 import laconic.math.Purpose;
 import laconic.math.Ranges;
 import laconic.math.SeededRandomness;
 import laconic.math.Span;
 import laconic.math.StateVector;
 import laconic.math.Vectors;
-import laconic.objective.Layer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -33,18 +34,20 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SplitRuleTest {
 
     /** A matrix, a vector, and a narrow matrix. The range cuts the first and the last one. */
-    private static final List<Layer> LAYERS =
-            List.of(new Layer("weight", 0, 60, 70), new Layer("bias", 4200, 1, 60), new Layer("adapter", 4260, 8, 70));
+    private static final List<ModelLayer> LAYERS = List.of(
+            new ModelLayer("weight", 0, 60, 70),
+            new ModelLayer("bias", 4200, 1, 60),
+            new ModelLayer("adapter", 4260, 8, 70));
 
-    private static final Span RANGE = new Span(100, 4700);
-    private static final int LENGTH = RANGE.length();
+    private static final ModelSpan RANGE = new ModelSpan(100, 4700);
+    private static final int LENGTH = (int) RANGE.length();
 
     private final Random random = new Random(1);
     private SplitRule rule = new SplitRule(LAYERS, RANGE);
     private double[] sketch = new double[rule.sketchLength()];
 
     private void takeMatrix(int rows, int columns) {
-        rule = new SplitRule(List.of(new Layer("weight", 0, rows, columns)), Span.all(rows * columns));
+        rule = new SplitRule(List.of(new ModelLayer("weight", 0, rows, columns)), ModelSpan.all(rows * columns));
         sketch = new double[rule.sketchLength()];
     }
 
@@ -144,7 +147,7 @@ class SplitRuleTest {
     void opposedSitesGoThreeTimesAsFarAndAnOvershootIsRemembered() {
         takeMatrix(200, 800);
         double common = factorOfSites(-0.5);
-        rule = new SplitRule(List.of(new Layer("weight", 0, 200, 800)), Span.all(200 * 800), true);
+        rule = new SplitRule(List.of(new ModelLayer("weight", 0, 200, 800)), ModelSpan.all(200 * 800), true);
         sketch = new double[rule.sketchLength()];
 
         assertThat(factorOfSites(-0.5) / common).isCloseTo(3, within(0.1));

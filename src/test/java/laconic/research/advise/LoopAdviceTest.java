@@ -3,7 +3,7 @@ package laconic.research.advise;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
-import laconic.objective.Layer;
+import laconic.math.ModelLayer;
 import laconic.script.choice.UplinkFactors;
 import org.junit.jupiter.api.Test;
 
@@ -21,8 +21,8 @@ class LoopAdviceTest {
     @Test
     void theAdviceForSitesHasTheLowRankPart() {
         int dimension = 256 * 256;
-        UplinkFactors factors =
-                UplinkFactors.of(List.of(new Layer("weight", 0, 256, 256)), new int[] {0, dimension / 2, dimension});
+        UplinkFactors factors = UplinkFactors.of(
+                List.of(new ModelLayer("weight", 0, 256, 256)), new long[] {0, dimension / 2, dimension});
 
         assertThat(LoopAdvice.bitsPerLoad(2, dimension, UplinkFactors.NONE)).isEqualTo(dimension);
         assertThat(LoopAdvice.bitsPerLoad(2, dimension, factors)).isGreaterThan(1.1 * dimension);

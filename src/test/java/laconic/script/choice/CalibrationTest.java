@@ -8,9 +8,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import laconic.compress.Identity;
 import laconic.compress.Senders;
+import laconic.math.ModelLayer;
 import laconic.node.event.MeasuredLinks;
 import laconic.node.slice.SliceLayout;
-import laconic.objective.Layer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -325,7 +325,7 @@ class CalibrationTest {
     /** With rows of 10 entries a direction adds 4.25 / 10 bits to the 17 / 16 of an entry. So 10 / 0.7 turns become just over 20. */
     @Test
     void withOwnDataTheChoiceNamesTheFactorsAndASlowUplinkCountsThem() {
-        List<Layer> layers = List.of(new Layer("w", 0, TwoMachines.PARAMETERS / 10, 10));
+        List<ModelLayer> layers = List.of(new ModelLayer("w", 0, TwoMachines.PARAMETERS / 10, 10));
         LocalStepPlan plan = new LocalStepPlan(
                 LocalStepPlan.AUTO,
                 LocalStepPlan.AUTO,

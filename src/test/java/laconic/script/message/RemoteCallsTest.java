@@ -158,7 +158,7 @@ class RemoteCallsTest {
     @Test
     void aLargeResultArrivesPieceByPiece() {
         begin(CompletableFuture.completedFuture(
-                RemoteCalls.vector(300_000, Double.BYTES, span -> new byte[span.length()])));
+                RemoteCalls.vector(300_000, Double.BYTES, span -> new byte[(int) span.length()])));
         List<Integer> lengths = new ArrayList<>();
         CompletableFuture<?> call =
                 nodes.get(0).call(1, new LoopRequest.State(new byte[0]), piece -> lengths.add(piece.length));

@@ -27,6 +27,7 @@ import laconic.compress.Senders;
 import laconic.compress.Tiling;
 import laconic.compress.Wire;
 import laconic.math.Draw;
+import laconic.math.ModelLayer;
 import laconic.math.Purpose;
 import laconic.math.Ranges;
 import laconic.math.SeededRandomness;
@@ -52,7 +53,11 @@ class BitsMergeTest {
     private static final int DIMENSION = 3 * RANGE;
     private static final int[][] SHAPES = {{40, 64}, {300}, {8, 4, 5, 5}, {60, 80}, {540}};
     private static final Tiling TILING = new Tiling(
-            4, List.of(new Tiling.Matrix(0, 40, 64), new Tiling.Matrix(2560, 1, 300), new Tiling.Matrix(3660, 60, 80)));
+            4,
+            List.of(
+                    new ModelLayer("w", 0, 40, 64),
+                    new ModelLayer("w", 2560, 1, 300),
+                    new ModelLayer("w", 3660, 60, 80)));
 
     private static final Span FRAGMENT = new Span(777, 8111);
     private static final Draw DRAW = new SeededRandomness(1, 2).draw(Purpose.UP, 0, 0);
@@ -174,7 +179,7 @@ class BitsMergeTest {
         Compressor inner = message.bits == Float.SIZE
                 ? new Identity()
                 : message.bits < 0
-                        ? new LowRankSigns(TILING.within(range), new BlockSigns(-message.bits, true))
+                        ? new LowRankSigns(TILING.within(range.inModel(0)), new BlockSigns(-message.bits, true))
                         : new BlockSigns(message.bits, true);
         double[] x = new double[RANGE];
         Arrays.setAll(x, j -> switch (message.values) {
@@ -198,7 +203,7 @@ class BitsMergeTest {
     private static int entriesAsFloats(Merge merge) {
         return ((List<?>) REQUESTS.get(merge + " bits").get("changed"))
                 .stream()
-                        .mapToInt(each -> ((int[]) each)[1] - ((int[]) each)[0])
+                        .mapToLong(each -> ((long[]) each)[1] - ((long[]) each)[0])
                         .sum();
     }
 

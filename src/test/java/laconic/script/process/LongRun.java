@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import laconic.compress.BlockSigns;
 import laconic.compress.Compressor;
 import laconic.compress.Fragments;
@@ -22,6 +23,8 @@ import laconic.compress.Tiling;
 import laconic.compress.Wire;
 import laconic.experiment.Experiment;
 import laconic.math.FloatProductKernels;
+import laconic.math.ModelLayer;
+import laconic.math.ModelSpan;
 import laconic.math.Ranges;
 import laconic.math.SeededRandomness;
 import laconic.math.Span;
@@ -65,7 +68,6 @@ import laconic.replica.Fold;
 import laconic.replica.Stream;
 import laconic.script.choice.LocalStepPlan;
 import laconic.script.choice.ServerRule;
-import laconic.script.choice.UplinkFactors;
 import laconic.script.vector.Parameters;
 import laconic.script.vector.Precision;
 import laconic.script.vector.SharedMemory;
@@ -95,9 +97,9 @@ final class LongRun {
     private static final BlockSigns SIGNS = new BlockSigns(1, true);
 
     /** Ranges and fragments cut these matrices within rows. */
-    private static final List<Layer> LAYERS = layers();
+    private static final List<ModelLayer> LAYERS = layers();
 
-    private static final int DIMENSION = LAYERS.stream().mapToInt(Layer::size).sum();
+    private static final int DIMENSION = (int) ModelLayer.size(LAYERS);
     private static final float[] MOVES = moves();
 
     private final Kind kind;
@@ -125,12 +127,12 @@ final class LongRun {
         fragments = steps.fragments(DIMENSION, null);
     }
 
-    private static List<Layer> layers() {
-        List<Layer> layers = new ArrayList<>();
+    private static List<ModelLayer> layers() {
+        List<ModelLayer> layers = new ArrayList<>();
         int offset = 0;
         for (int block = 0; block < BLOCKS; block++) {
             for (int[] shape : new int[][] {{900, 768}, {1, 768}, {300, 1001}, {100, 700}, {5000, 3}}) {
-                layers.add(new Layer("layer " + layers.size(), offset, shape[0], shape[1]));
+                layers.add(new ModelLayer("layer " + layers.size(), offset, shape[0], shape[1]));
                 offset += layers.getLast().size();
             }
         }
@@ -199,19 +201,20 @@ final class LongRun {
     }
 
     private FragmentChoco choco() {
-        Compressor signs = fragments.compressor(Span.all(DIMENSION), round -> SIGNS);
+        Compressor signs = fragments.compressor(ModelSpan.all(DIMENSION), round -> SIGNS);
         Stream shown = Stream.edge("xHat", DIMENSION, Fold.add(1), signs).inFloat32(true);
         FloatProductKernels kernels = isAutomatic() ? FloatProductKernels.of(DIMENSION) : FloatProductKernels.PLAIN;
-        return new FragmentChoco(0.8, shown, new PeerRule(LAYERS, WORKERS, kernels), isAutomatic());
+        List<Layer> layers = LAYERS.stream().map(Layer::of).toList();
+        return new FragmentChoco(0.8, shown, new PeerRule(layers, WORKERS, kernels), isAutomatic());
     }
 
     private SliceSetup setup() {
-        int[] bounds = fragments.bounds();
+        long[] bounds = fragments.bounds();
         List<ServerMethod> methods = new ArrayList<>();
         for (int s = 0; s < PARTS; s++) {
-            Span slice = new Span(bounds[s], bounds[s + 1]);
-            methods.add(new RangedMethod(IntStream.iterate(slice.from(), at -> at < slice.to(), at -> at + RANGE)
-                    .mapToObj(at -> method(new Span(at, at + RANGE).and(slice)))
+            ModelSpan slice = new ModelSpan(bounds[s], bounds[s + 1]);
+            methods.add(new RangedMethod(LongStream.iterate(slice.from(), at -> at < slice.to(), at -> at + RANGE)
+                    .mapToObj(at -> method(new ModelSpan(at, at + RANGE).and(slice)))
                     .toList()));
         }
         return new SliceSetup(
@@ -227,12 +230,12 @@ final class LongRun {
                 WORKERS);
     }
 
-    private ServerMethod method(Span range) {
-        Tiling tiling = UplinkFactors.tiling(Tiling.RANK_OF_ONE_PASS, LAYERS).within(range);
+    private ServerMethod method(ModelSpan range) {
+        Tiling tiling = Tiling.of(Tiling.RANK_OF_ONE_PASS, LAYERS).within(range);
         Compressor up = kind == Kind.OWN_DATA ? new LowRankSigns(tiling, SIGNS) : SIGNS;
         DoubleSqueeze method = new DoubleSqueeze(
                         WORKERS,
-                        new double[range.length()],
+                        new double[(int) range.length()],
                         Optimiser.plain(1),
                         fragments.compressor(range, round -> up),
                         fragments.compressor(range, round -> SIGNS))
@@ -286,11 +289,11 @@ final class LongRun {
             try (SharedMemory memory =
                     new SharedMemory(Path.of((String) request.get("vector")), DIMENSION, Precision.FLOAT32)) {
                 for (Object each : (List<?>) request.get("report")) {
-                    int[] span = (int[]) each;
+                    long[] span = (long[]) each;
                     float[] y = z.floats(span[0], span[1]);
                     int shift = 1000 * (int) round + 77 * worker;
                     for (int j = 0; j < y.length; j++) {
-                        y[j] += MOVES[j + shift & MOVES.length - 1] + MOVES[(span[0] + j) % 768];
+                        y[j] += MOVES[j + shift & MOVES.length - 1] + MOVES[(int) ((span[0] + j) % 768)];
                     }
                     memory.put(span[2], y, 0, y.length);
                 }
@@ -300,13 +303,13 @@ final class LongRun {
         }
 
         @Override
-        public void beforeChange(int offset, StateVector z, Span span, Payload counted) {
+        public void beforeChange(long offset, StateVector z, Span span, Payload counted) {
             assertThat(Thread.currentThread()).isSameAs(ofNodes);
             vector.beforeChange(offset, z, span, counted);
         }
 
         @Override
-        public void beforeAdding(int offset, StateVector z, Payload increment, double rate) {
+        public void beforeAdding(long offset, StateVector z, Payload increment, double rate) {
             assertThat(Thread.currentThread()).isSameAs(ofNodes);
             vector.beforeAdding(offset, z, increment, rate);
         }

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -20,6 +21,7 @@ import laconic.compress.Payload;
 import laconic.compress.Senders;
 import laconic.experiment.Experiment;
 import laconic.experiment.trial.Trial;
+import laconic.math.ModelSpan;
 import laconic.math.Ranges;
 import laconic.math.Span;
 import laconic.math.StateVector;
@@ -95,7 +97,7 @@ class LoopVectorTest {
         }
 
         @Override
-        public List<Span> serve(boolean thisRound, boolean nextRound) {
+        public List<ModelSpan> serve(boolean thisRound, boolean nextRound) {
             earlyRounds += thisRound ? 0 : 1;
             return vector.serve(round, thisRound, nextRound && random.nextInt(8) > 0);
         }
@@ -153,13 +155,13 @@ class LoopVectorTest {
         }
 
         @Override
-        public void beforeChange(int offset, StateVector z, Span span, Payload counted) {
+        public void beforeChange(long offset, StateVector z, Span span, Payload counted) {
             changedWhilePending += span.isEmpty() || vector.pendingRequest().isDone() ? 0 : 1;
             vector.beforeChange(offset, z, span, counted);
         }
 
         @Override
-        public void beforeAdding(int offset, StateVector z, Payload increment, double rate) {
+        public void beforeAdding(long offset, StateVector z, Payload increment, double rate) {
             changedWhilePending +=
                     increment.span().isEmpty() || vector.pendingRequest().isDone() ? 0 : 1;
             if (!overlaps && random.nextInt(20) == 0) { // as for a snapshot, which can follow any message
@@ -176,12 +178,12 @@ class LoopVectorTest {
         }
     }
 
-    private static ServerMethod inLoop(Fragments fragments, int from, int to) {
+    private static ServerMethod inLoop(Fragments fragments, long from, long to) {
         List<ServerMethod> ranges = new ArrayList<>();
-        for (int first = from; first < to; first += RANGE) {
-            Span range = new Span(first, Math.min(to, first + RANGE));
+        for (long first = from; first < to; first += RANGE) {
+            ModelSpan range = new ModelSpan(first, Math.min(to, first + RANGE));
             Compressor signs = fragments.compressor(range, round -> new BlockSigns(4));
-            ranges.add(new DoubleSqueeze(WORKERS, new double[range.length()], Optimiser.plain(1), signs, signs)
+            ranges.add(new DoubleSqueeze(WORKERS, new double[(int) range.length()], Optimiser.plain(1), signs, signs)
                     .with(DoubleSqueeze.Residual.IN_LOOP)
                     .inFloat32()
                     .withPackedResidual());
@@ -217,7 +219,7 @@ class LoopVectorTest {
         Trial trial =
                 Trial.of(Experiment.parse(text, "test", directory, List.of())).retryingAfter(50_000_000);
         Fragments fragments = plan.fragments(DIMENSION, null);
-        int[] bounds = fragments.bounds();
+        long[] bounds = fragments.bounds();
         List<ServerMethod> methods = IntStream.range(0, slices)
                 .mapToObj(s -> inLoop(fragments, bounds[s], bounds[s + 1]))
                 .toList();
@@ -302,7 +304,7 @@ class LoopVectorTest {
     /** Visits each coordinate of a request's spans, with its index in the window. */
     private static void each(Object spans, BiConsumer<Integer, Integer> visitor) {
         for (Object each : (List<?>) spans) {
-            int[] span = (int[]) each;
+            int[] span = Arrays.stream((long[]) each).mapToInt(Math::toIntExact).toArray();
             IntStream.range(span[0], span[1]).forEach(j -> visitor.accept(j, span[2] + j - span[0]));
         }
     }

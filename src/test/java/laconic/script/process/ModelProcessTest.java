@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import laconic.objective.Layer;
+import laconic.math.ModelLayer;
 import laconic.process.Script;
 import laconic.script.channel.ProcessException;
 import laconic.script.process.child.ChildProcesses;
@@ -69,7 +69,7 @@ class ModelProcessTest {
     }
 
     private static float[] start(ModelDescription model) {
-        float[] start = new float[model.dimension()];
+        float[] start = new float[(int) model.dimension()];
         model.start().values().read(0, start.length, start, 0);
         return start;
     }
@@ -85,7 +85,7 @@ class ModelProcessTest {
         try (ModelProcess process = start(PythonScripts.SERVING, ModelProcess.TIMEOUT)) {
             ModelDescription model = process.begun().join();
             assertThat(start(model)).containsExactly(0, 0.125f, 0.25f, 0.375f);
-            assertThat(model.layers()).containsExactly(new Layer("x", 0, 1, 4));
+            assertThat(model.layers()).containsExactly(new ModelLayer("x", 0, 1, 4));
             assertThat(model.rows()).containsExactly(500, 500);
             assertThat(model.test()).isZero();
             Map<String, Double> evaluation = process.ask(
@@ -239,7 +239,7 @@ class ModelProcessTest {
                 """;
         try (ModelProcess process = start(script, ModelProcess.TIMEOUT)) {
             assertThat(process.begun().join().layers())
-                    .containsExactly(new Layer("a", 0, 1, 1), new Layer("b", 1, 1, 1));
+                    .containsExactly(new ModelLayer("a", 0, 1, 1), new ModelLayer("b", 1, 1, 1));
             float[] into = {1, 1};
             float[] state = {5};
             assertThat(process.ask(new ScriptRequest.Gradient(0, 0), Parameters.of(new float[2]), state, into)

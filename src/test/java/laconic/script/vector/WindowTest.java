@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import laconic.math.Span;
+import laconic.math.ModelSpan;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -13,18 +13,18 @@ class WindowTest {
     @Test
     void spansLieOneBehindTheOtherAndALargeRoundsMemoryIsFreed(@TempDir Path folder) throws IOException {
         Window window = new Window(folder, 1000, Precision.FLOAT32);
-        window.place(new Span(700, 800));
+        window.place(new ModelSpan(700, 800));
 
-        assertThat(window.place(Span.all(1000)))
+        assertThat(window.place(ModelSpan.all(1000)))
                 .containsExactly(
-                        new Window.Placed(new Span(0, 700), 100),
-                        new Window.Placed(new Span(700, 800), 0),
-                        new Window.Placed(new Span(800, 1000), 800));
+                        new Window.Placed(new ModelSpan(0, 700), 100),
+                        new Window.Placed(new ModelSpan(700, 800), 0),
+                        new Window.Placed(new ModelSpan(800, 1000), 800));
 
         float[] values = {1, 2};
         window.memory().put(9, values, 0, 2);
         window.clear();
-        window.place(new Span(500, 510));
+        window.place(new ModelSpan(500, 510));
         window.clear();
         window.memory().get(9, values, 0, 2);
         window.discard();

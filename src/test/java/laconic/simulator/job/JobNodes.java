@@ -7,15 +7,15 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
-import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import laconic.compress.BlockSigns;
 import laconic.compress.Compressor;
 import laconic.compress.Identity;
 import laconic.compress.Wire;
 import laconic.compress.coding.Chunks;
 import laconic.experiment.Experiment;
+import laconic.math.ModelSpan;
 import laconic.math.SeededRandomness;
-import laconic.math.Span;
 import laconic.math.StateVector;
 import laconic.method.Aggregation;
 import laconic.method.DoubleSqueeze;
@@ -135,19 +135,19 @@ final class JobNodes {
 
     private FragmentChoco choco(RoundSettings settings) {
         Compressor signs = scripts.gossipFragments(settings)
-                .compressor(Span.all(scripts.dimension), round -> new BlockSigns(2, true));
+                .compressor(ModelSpan.all(scripts.dimension), round -> new BlockSigns(2, true));
         return new FragmentChoco(
                 FragmentChoco.practicalStep(scripts.graph),
                 laconic.replica.Stream.edge("xHat", new double[scripts.dimension], Fold.add(1), signs)
                         .inFloat32(true));
     }
 
-    private ServerMethod method(RoundSettings settings, Span span) {
+    private ServerMethod method(RoundSettings settings, ModelSpan span) {
         Aggregation sum = (ends, up) -> (t, responders) -> (v, rate) -> Arrays.stream(responders.workers())
                 .forEach(i -> ends.up(up, i).newest().addTo(v, rate));
         Compressor up = scripts.fragments(settings).compressor(span, round -> new Identity());
         Compressor down = scripts.answers().compressor(span, round -> new Identity());
-        return new DoubleSqueeze(n, new double[span.length()], new Optimiser.Sgd(t -> 1, 0, false), up, down)
+        return new DoubleSqueeze(n, new double[(int) span.length()], new Optimiser.Sgd(t -> 1, 0, false), up, down)
                 .with(DoubleSqueeze.Residual.IN_LOOP)
                 .with(sum)
                 .inFloat32()
@@ -156,12 +156,12 @@ final class JobNodes {
 
     /** With every fourth seed the model has ranges, as a large one does. */
     private SliceSetup setup(RoundSettings settings) {
-        int[] bounds = scripts.layout.bounds(scripts.dimension);
+        long[] bounds = scripts.layout.bounds(scripts.dimension);
         List<ServerMethod> methods = new ArrayList<>();
         for (int s = 0; s < scripts.layout.count(); s++) {
-            Span slice = new Span(bounds[s], bounds[s + 1]);
-            List<ServerMethod> ranges = IntStream.iterate(slice.from(), at -> at < slice.to(), at -> at + RANGE)
-                    .mapToObj(at -> method(settings, new Span(at, at + RANGE).and(slice)))
+            ModelSpan slice = new ModelSpan(bounds[s], bounds[s + 1]);
+            List<ServerMethod> ranges = LongStream.iterate(slice.from(), at -> at < slice.to(), at -> at + RANGE)
+                    .mapToObj(at -> method(settings, new ModelSpan(at, at + RANGE).and(slice)))
                     .toList();
             methods.add(experiment.seed() % 4 != 1 ? method(settings, slice) : new RangedMethod(ranges));
         }

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.LongPredicate;
 import laconic.compress.Fragments;
+import laconic.math.ModelSpan;
 import laconic.math.Ranges;
-import laconic.math.Span;
 import laconic.script.choice.RoundSettings;
 
 /**
@@ -31,7 +31,7 @@ final class RoundChecks {
     /** For each reported step, the round whose model must have it. */
     private final Map<Long, Long> due = new HashMap<>();
 
-    private final List<Span> served = new ArrayList<>();
+    private final List<ModelSpan> served = new ArrayList<>();
     private List<Integer> turn = List.of(1, 0);
     private double[] report = {};
     private long digest;
@@ -43,9 +43,9 @@ final class RoundChecks {
     }
 
     /** As {@link laconic.node.Gradients#serve}. */
-    List<Span> serve(long round, boolean thisRound, boolean nextRound) {
+    List<ModelSpan> serve(long round, boolean thisRound, boolean nextRound) {
         boolean isAhead = nextRound && (scripts.alwaysOverlaps || settings.reportsAhead(round));
-        List<Span> next = isAhead ? fragments.spans(round + 1) : List.of();
+        List<ModelSpan> next = isAhead ? fragments.spans(round + 1) : List.of();
         served.clear();
         served.addAll(thisRound ? fragments.spans(round) : List.of());
         served.addAll(next);
@@ -78,7 +78,9 @@ final class RoundChecks {
         steps.forEach(step -> due.putIfAbsent(step, dueAfter(round)));
         report = new double[unsent.length];
         Arrays.fill(report, Double.NaN);
-        served.forEach(span -> System.arraycopy(unsent, span.from(), report, span.from(), span.length()));
+        served.stream()
+                .map(span -> span.within(ModelSpan.all(unsent.length)))
+                .forEach(span -> System.arraycopy(unsent, span.from(), report, span.from(), span.length()));
         return report;
     }
 }

@@ -135,6 +135,6 @@ final class Scripts {
     }
 
     Fragments gossipFragments(RoundSettings settings) {
-        return new Fragments(new int[] {0, dimension}, settings::fragments);
+        return new Fragments(new long[] {0, dimension}, settings::fragments);
     }
 }

@@ -20,6 +20,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import laconic.compress.Payload;
 import laconic.compress.coding.Chunks;
+import laconic.math.ModelSpan;
 import laconic.math.Ranges;
 import laconic.math.Span;
 import laconic.math.StateVector;
@@ -345,7 +346,7 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
     }
 
     @Override
-    public List<Span> serve(boolean thisRound, boolean nextRound) {
+    public List<ModelSpan> serve(boolean thisRound, boolean nextRound) {
         return checks.serve(asked, thisRound, nextRound);
     }
 
@@ -375,7 +376,8 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
     }
 
     @Override
-    public void beforeChange(int offset, StateVector x, Span span, Payload counted) {
+    public void beforeChange(long first, StateVector x, Span span, Payload counted) {
+        int offset = (int) first;
         if (counted != null) {
             double[] sent = new double[x.length()];
             counted.addTo(sent, 1);
@@ -390,7 +392,7 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
     @Override
     public void settle(boolean counted) {
         if (scripts.graph != null && counted) {
-            Span sent = scripts.gossipFragments(settings).spans(round).get(0);
+            Span sent = scripts.gossipFragments(settings).spans(round).get(0).within(ModelSpan.all(unsent.length));
             for (int j = sent.from(); j < sent.to(); j++) {
                 unsent[j] -= report.join()[j];
             }
