@@ -186,7 +186,7 @@ def test_the_residual_is_restored_after_the_common_model(tmp_path):
     model = convolution()
     exchange, _ = opened(model, tmp_path)
     before = numbers(model)
-    exchange.restart(keep_residual=True)
+    exchange.swap()
     assert torch.equal(numbers(model), COMMON)
     assert not exchange.differs()
     exchange.restore_residual()

@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
+from contextlib import ExitStack
 
 import torch
 
 from laconic import _device
-from laconic._exchange import host_pass
+from laconic._exchange import blocks, host_pass
 from laconic._exchange.trained_parameters import Piece, TrainedParameters
 
 ENTRIES_MAX = 1 << 24
@@ -48,20 +49,27 @@ def errors_of(errors: RoundingErrors, parameter: int, tensor: torch.Tensor) -> t
 def _add_alike(trained: TrainedParameters, errors: RoundingErrors, changes: list[Change]) -> None:
     """For parameters of one device and type."""
     tensors = {piece.parameter: trained.tensor(piece.parameter) for piece, _ in changes}
-    if not host_pass.are_apart([host_pass.Part(each, slice(0, each.numel()), 0) for each in tensors.values()]):
+    others = [piece.parameter for piece, _ in changes if not tensors[piece.parameter].is_contiguous()]
+    may_share_row = len(set(others)) < len(others)
+    parts = [host_pass.Part(each, slice(0, each.numel()), 0) for each in tensors.values()]
+    if may_share_row or not host_pass.are_apart(parts):
         for change in changes:  # One kernel would lose one of two writes to the same memory.
             _add_alike(trained, errors, [change])
         return
-    flat = {parameter: tensor.reshape(-1) for parameter, tensor in tensors.items()}
-    values, terms = [flat[piece.parameter][piece.inside] for piece, _ in changes], [each for _, each in changes]
-    if values[0].element_size() < terms[0].element_size():
-        lost = [errors_of(errors, piece.parameter, tensors[piece.parameter])[piece.inside] for piece, _ in changes]
-        _add_to_narrow(values, lost, terms)
-    else:
-        torch._foreach_add_(values, terms)
-    for parameter, tensor in tensors.items():
-        if not tensor.is_contiguous():
-            tensor.copy_(flat[parameter].view(tensor.shape))
+    with ExitStack() as stack:
+
+        def values_of(piece: Piece) -> torch.Tensor:
+            tensor = tensors[piece.parameter]
+            if tensor.is_contiguous():  # A context would cost each of many tensors some microseconds.
+                return blocks.entries(tensor, piece.inside)
+            return stack.enter_context(blocks.writing(tensor, piece.inside))
+
+        values, terms = [values_of(piece) for piece, _ in changes], [each for _, each in changes]
+        if values[0].element_size() < terms[0].element_size():
+            lost = [errors_of(errors, piece.parameter, tensors[piece.parameter])[piece.inside] for piece, _ in changes]
+            _add_to_narrow(values, lost, terms)
+        else:
+            torch._foreach_add_(values, terms)
 
 
 def _add_to_narrow(values: list[torch.Tensor], lost: list[torch.Tensor], terms: list[torch.Tensor]) -> None:

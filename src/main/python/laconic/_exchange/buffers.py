@@ -23,7 +23,7 @@ import torch
 
 from laconic import _device
 from laconic._channel import group
-from laconic._exchange import packing, sharded, transfer
+from laconic._exchange import blocks, packing, sharded, transfer
 from laconic._exchange.changes import Changes, checksum
 from laconic._exchange.local_tensors import LocalTensors
 from laconic._exchange.mirrors import Mirror
@@ -309,7 +309,8 @@ class Buffers:
         else:
             tensor, values = sharded.local(tensor), sharded.part(values, tensor)
             with torch.inference_mode(tensor.is_inference()), torch.no_grad():
-                tensor.copy_(_device.upload(values, tensor.device, pin=values.nbytes <= PINNED_MAX))
+                for place, block in blocks.of(tensor, values):
+                    place.copy_(_device.upload(block, tensor.device, pin=values.nbytes <= PINNED_MAX))
         self._changes.accept(name, tensor, values)
 
     def digests(self) -> dict[str, str]:

@@ -9,7 +9,6 @@ from __future__ import annotations
 
 import math
 import mmap
-import tempfile
 from collections.abc import Callable, Generator, Iterable, Iterator
 from contextlib import closing, contextmanager
 from functools import partial
@@ -20,10 +19,12 @@ import torch
 
 from laconic import _device
 from laconic._channel import group
-from laconic._exchange import additions, host_pass, sharded
+from laconic._exchange import additions, blocks, host_pass, sharded
 from laconic._exchange.bits import NO_BITS, Bits, Tables
 from laconic._exchange.gradients import Gradients
 from laconic._exchange.motion import Motion
+from laconic._exchange.residual import Residual
+from laconic._exchange.room import Room
 from laconic._exchange.staging import Staging
 from laconic._exchange.trained_parameters import Piece, Spans, TrainedParameters, as_real
 from laconic._exchange.weight_copies import WeightCopies
@@ -64,7 +65,7 @@ class Exchange:
         Without them, rounding would count as this worker's progress.
         """
         self._tables = Tables()
-        self._residual: torch.Tensor | None = None  # in a file, while the script has the common model
+        self._residual: Residual | None = None  # while the script has the common model
         self._is_reported = False  # whether the last merge has written the next report
 
     def open(self, path: str, merges: bool, dtype: torch.dtype = torch.float32) -> None:
@@ -76,11 +77,13 @@ class Exchange:
         values, errors = self.trained.values(piece), self._rounding_errors.get(piece.parameter)
         return values if errors is None else values.to(self.vector.dtype) + errors[piece.inside]
 
-    def _set(self, piece: Piece, exact: torch.Tensor) -> None:
+    def _set(self, piece: Piece, shown: torch.Tensor, exact: torch.Tensor | None = None) -> None:
+        """exact: what the values and their rounding errors add up to, if that is not what the script is shown."""
         with self.trained.writing(piece) as values:
-            exact = _device.upload(exact, values.device)
-            values.copy_(exact)
-        if values.element_size() < exact.element_size():
+            shown = _device.upload(shown, values.device)
+            values.copy_(shown)
+        exact = shown if exact is None else exact
+        if values.element_size() < exact.element_size() or piece.parameter in self._rounding_errors:
             errors = additions.errors_of(self._rounding_errors, piece.parameter, self.trained.tensor(piece.parameter))
             errors[piece.inside] = exact - values
 
@@ -101,7 +104,8 @@ class Exchange:
             self._is_reported = False
             downloads.wait()
         else:
-            self._report(spans, self.vector, downloads)
+            self._download(self._begin_report(spans), downloads)
+            self.trained.await_holders()
 
     def stage(self, spans: Spans, downloads: _device.StagedDownloads) -> None:
         """As `report` for a worker that merges, but the script may train on. The vector and `is_finite` are valid once
@@ -118,14 +122,10 @@ class Exchange:
         on_gpus = [each for each in pieces if not _device.is_on_host(self.trained.parameters[each.parameter])]
         is_staged = self._staging.stage(on_gpus, self._rounding_errors, self.vector, downloads, self._on_not_finite)
         downloads.start()
-        self._download(on_host if is_staged else pieces, self.vector, _device.Downloads())
+        self._download(on_host if is_staged else pieces, _device.Downloads())
 
     def _on_not_finite(self) -> None:
         self.is_finite = False
-
-    def _report(self, spans: Spans, vector: torch.Tensor, downloads: _device.Downloads) -> None:
-        self._download(self._begin_report(spans), vector, downloads)
-        self.trained.await_holders()
 
     def _begin_report(self, spans: Spans) -> list[Piece]:
         """Returns the pieces that this process writes."""
@@ -135,12 +135,12 @@ class Exchange:
         self.trained.await_holders()  # The leader may still read the merged spans, which overlap these in the window.
         return [piece for piece in self.trained.pieces(spans) if self.trained.is_first_holder[piece.parameter]]
 
-    def _download(self, pieces: list[Piece], vector: torch.Tensor, downloads: _device.Downloads) -> None:
+    def _download(self, pieces: list[Piece], downloads: _device.Downloads) -> None:
         if self.merges and (read := self._on_host(pieces)):
-            self.is_finite = host_pass.merge_and_report(vector, [], read)
+            self.is_finite = host_pass.merge_and_report(self.vector, [], read)
         else:
             for piece in pieces:
-                downloads.add(self._exact(piece), partial(self._write, vector[piece.window]))
+                downloads.add(self._exact(piece), partial(self._write, self.vector[piece.window]))
         downloads.wait()
 
     def _write(self, part: torch.Tensor, values: torch.Tensor) -> None:
@@ -166,7 +166,7 @@ class Exchange:
             with self.motion.paused():
                 self.is_finite, self._is_reported = host_pass.merge_and_report(self.vector, changed, read), True
         else:
-            self._merge(spans, self.vector, bits)
+            self._merge(spans, bits)
 
     def _on_host(self, pieces: Iterable[Piece]) -> list[host_pass.Part]:
         """Empty unless all of these pieces suit the pass on the host."""
@@ -186,17 +186,22 @@ class Exchange:
             and tensor.dtype == self.vector.dtype
         )
 
-    def _merge(self, spans: Spans, vector: torch.Tensor, bits: Bits = NO_BITS) -> None:
+    def _merge(self, spans: Spans, bits: Bits) -> None:
         def add() -> None:
-            self._add(spans, vector)
+            self._add(spans, self.vector)
             for batch in bits:
                 additions.add(self.trained, self._rounding_errors, batch.changes(self.trained, self._tables))
 
-        changed = [*spans, *bits.spans()]
-        self.trained.reshard()
-        with self.motion.paused(), self.copies.following(changed):
+        with self._changing([*spans, *bits.spans()]):
             self.trained.on_holders(add)
-            self._share(changed)
+
+    @contextmanager
+    def _changing(self, spans: Spans) -> Iterator[None]:
+        """The `with` block changes these spans of the model that the training goes on from."""
+        self.trained.reshard()
+        with self.motion.paused(), self.copies.following(spans):
+            yield
+            self._share(spans)
 
     def _add(self, spans: Spans, vector: torch.Tensor) -> None:
         if (changed := self._on_host(self.trained.pieces(spans))) and host_pass.are_apart(changed):
@@ -216,21 +221,38 @@ class Exchange:
             self._take(self._copy, observer)
             self._share(self.trained.whole)
 
-    def restart(self, keep_residual: bool = False, observer: OnPiece | None = None) -> None:
-        """Makes the training go on from the common model.
-
-        keep_residual: whether to store this worker's difference to the common model, for `restore_residual`.
-        """
-        residual = sharded.on_disk([([self.trained.size], self.vector.dtype)])[0] if keep_residual else None
-        if residual is not None:
-            self._report(self.trained.whole, residual, _device.Downloads())
-        else:
-            self.motion.stop()
-        self._residual = residual
+    def restart(self, observer: OnPiece | None = None) -> None:
+        """Makes the training go on from the common model."""
+        self.motion.stop()
+        self._residual = None
         self._rounding_errors.clear()
-        with self.motion.paused(), self.copies.following(self.trained.whole):
+        with self._changing(self.trained.whole):
             self._take(self._begin_at, observer)
-            self._share(self.trained.whole)
+
+    def swap(self, may_round: bool = False, has_stepped: bool = True) -> None:
+        """Puts the common model into the parameters, and keeps the residual for `restore_residual`. It takes one pass.
+
+        may_round: whether no run can repeat this one's bits. has_stepped: whether a step has shown how much of a GPU
+        the script needs. The residual is still there during the next forward and backward pass.
+        """
+        self.restore_residual()
+        self.copies.take_masters()
+        self._residual = residual = Residual(self.trained, self.vector.dtype, self._room(has_stepped), may_round)
+
+        def swap(piece: Piece, common: torch.Tensor) -> None:
+            own = self._exact(piece).to(common.dtype)
+            common = _device.upload(common, own.device)
+            if residual.is_rounded and self.trained.tensor(piece.parameter).element_size() == 2:
+                self._set(piece, common, exact=own)  # The rounding errors hold the residual, in no further memory.
+            else:
+                residual.put(piece, own - common)
+                self._set(piece, common)
+
+        with self._changing(self.trained.whole):
+            self._take(swap, None)
+
+    def _room(self, uses_gpus: bool = True) -> Room:
+        return Room(self.trained.devices() if uses_gpus else (), is_alone=not self.trained.is_sharded)
 
     def _take(self, take: OnPiece, observer: OnPiece | None) -> None:
         def take_all() -> None:
@@ -256,8 +278,6 @@ class Exchange:
             values.copy_(_device.upload(common, values.device))
 
     def _begin_at(self, piece: Piece, common: torch.Tensor) -> None:
-        if self._residual is not None and self.trained.is_first_holder[piece.parameter]:
-            self._residual[piece.place].sub_(common)
         if self.merges:
             self._set(piece, common)
         else:  # The steps begin at the common model as the parameters round it.
@@ -266,10 +286,17 @@ class Exchange:
             self.vector[piece.place].copy_(rounded)
 
     def restore_residual(self) -> None:
-        """Adds the residual that `restart` has stored. Call it before each step."""
+        """Adds the residual that `swap` has kept. Call it before each step."""
         residual, self._residual, self._is_reported = self._residual, None, False
         if residual is not None:
-            self._merge(self.trained.whole, residual)
+            with self._changing(self.trained.whole):
+                self.trained.on_holders(lambda: additions.add(self.trained, self._rounding_errors, residual.changes()))
+
+    def release(self) -> None:
+        """Lets go of all memory that only the training needs."""
+        self._residual = None
+        self._rounding_errors.clear()
+        self.trained.release()
 
     def differs(self) -> bool:
         """Whether the parameters differ from the common model."""
@@ -287,20 +314,21 @@ class Exchange:
 
     @contextmanager
     def preserving(self) -> Iterator[None]:
-        """Saves the parameters in a temporary file, and restores them after the `with` block."""
-        with tempfile.TemporaryFile() as file:
-            for tensor in self.trained.tensors():
-                file.write(_bytes(_device.to_host(tensor)))
-            try:
-                yield
-            finally:
-                self.trained.reshard()
-                file.seek(0)
-                with self.motion.paused():
-                    for tensor in self.trained.tensors():
-                        own = torch.empty(tensor.numel(), dtype=tensor.dtype, device="cpu")
-                        file.readinto(_bytes(own))
-                        tensor.copy_(own.view(tensor.shape))
+        """Copies the parameters, and restores them after the `with` block.
+
+        After an error it calls no other process, because that one may wait elsewhere.
+        """
+        is_holder = self.trained.is_sharded or not group.current.process
+        own = list(map(self._room().copy, self.trained.tensors())) if is_holder else []
+        try:
+            yield
+        finally:
+            self.trained.reshard()
+            with self.motion.paused():
+                for tensor, values in zip(self.trained.tensors(), own):
+                    blocks.copy(tensor, values)
+        with self.motion.paused():
+            self._share(self.trained.whole)
 
     def saved(self) -> dict[str, Any]:
         """A copy of the model, for a checkpoint. With a sharded model all processes call it."""
@@ -327,7 +355,3 @@ class Exchange:
                 self._rounding_errors[index] = (
                     sharded.part(saved["lost"][index].reshape(value.shape), p).reshape(-1).to(tensor.device)
                 )
-
-
-def _bytes(tensor: torch.Tensor) -> memoryview:
-    return tensor.contiguous().view(-1).view(torch.uint8).numpy().data

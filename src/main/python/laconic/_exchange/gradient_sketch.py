@@ -13,7 +13,7 @@ import numpy as np
 import torch
 
 from laconic import _device
-from laconic._exchange import sharded
+from laconic._exchange import blocks, sharded
 from laconic._exchange.trained_parameters import as_real
 
 LENGTH = 1 << 16
@@ -33,9 +33,10 @@ def of(parameters: Sequence[torch.Tensor]) -> np.ndarray:
     sums = {each: torch.zeros(LENGTH, dtype=torch.float32, device=each) for each in signs}
     for p, size, end in zip(parameters, sizes, accumulate(sizes)):
         if p.grad is not None:
-            first, before = divmod(end - size, LENGTH)
-            flat = as_real(sharded.whole(p.grad).to_dense()).float().flatten()
-            pieces = torch.nn.functional.pad(flat, (before, -end % LENGTH)).view(-1, LENGTH)
-            sums[p.device] += (pieces * signs[p.device][first : first + len(pieces)]).sum(0)
+            at = end - size
+            for (block,) in blocks.of(as_real(sharded.whole(p.grad).to_dense())):
+                (first, before), at = divmod(at, LENGTH), at + block.numel()
+                pieces = torch.nn.functional.pad(block.float().flatten(), (before, -at % LENGTH)).view(-1, LENGTH)
+                sums[p.device] += (pieces * signs[p.device][first : first + len(pieces)]).sum(0)
     total: np.ndarray = np.sum([_device.to_host(each).numpy() for each in sums.values()], axis=0)
     return total[: sum(sizes)]

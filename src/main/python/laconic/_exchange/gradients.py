@@ -8,7 +8,7 @@ from functools import partial
 import torch
 
 from laconic import _device
-from laconic._exchange import sharded
+from laconic._exchange import blocks, sharded
 from laconic._exchange.trained_parameters import TrainedParameters, as_real
 
 
@@ -28,7 +28,7 @@ class Gradients:
             if not trained.is_first_holder[piece.parameter]:
                 continue
             if piece.parameter in held:
-                values = as_real(sharded.local(held[piece.parameter])).reshape(-1)[piece.inside]
+                values = blocks.entries(as_real(sharded.local(held[piece.parameter])), piece.inside)
                 downloads.add(values, partial(self._write, vector[piece.window]))
             else:
                 vector[piece.window].zero_()

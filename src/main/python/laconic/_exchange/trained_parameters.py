@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from bisect import bisect_right
 from collections.abc import Callable, Container, Iterable, Iterator, Sequence
-from contextlib import contextmanager
+from contextlib import AbstractContextManager
 from itertools import accumulate
 from typing import NamedTuple
 
@@ -13,7 +13,7 @@ import torch
 
 from laconic import _device
 from laconic._channel import group
-from laconic._exchange import sharded
+from laconic._exchange import blocks, sharded
 from laconic.errors import UsageError
 
 SAMPLE = 256
@@ -27,7 +27,7 @@ first coordinate.
 
 
 class Piece(NamedTuple):
-    """The part of a parameter that lies in one span."""
+    """A part of a parameter that lies in one span. It is no larger than a block."""
 
     parameter: int
     inside: slice  # its place in the flattened parameter, or in this process's shard of it
@@ -123,30 +123,24 @@ class TrainedParameters:
             start, stop = span[:2]
             parameter, shift = bisect_right(self._bounds, start) - 1, in_window(span).start - start
             while start < stop:
-                first, end = self._bounds[parameter], min(stop, self._bounds[parameter + 1])
+                first, behind = self._bounds[parameter : parameter + 2]
+                end = min(stop, behind, start + blocks.ENTRIES)
                 yield Piece(
                     parameter, slice(start - first, end - first), slice(start, end), slice(start + shift, end + shift)
                 )
-                start, parameter = end, parameter + 1
+                start, parameter = end, parameter + (end == behind)
 
     def values(self, piece: Piece) -> torch.Tensor:
         """A piece's values. They are a copy if the parameter has another layout, such as channels_last."""
-        return self.tensor(piece.parameter).reshape(-1)[piece.inside]
+        return blocks.entries(self.tensor(piece.parameter), piece.inside)
 
-    @contextmanager
-    def writing(self, piece: Piece) -> Iterator[torch.Tensor]:
+    def writing(self, piece: Piece) -> AbstractContextManager[torch.Tensor]:
         """A piece's values, for the `with` block to change in place."""
-        tensor = self.tensor(piece.parameter)
-        flat = tensor.contiguous().view(-1)
-        yield flat[piece.inside]
-        if not tensor.is_contiguous():
-            tensor.copy_(flat.view(tensor.shape))
+        return blocks.writing(self.tensor(piece.parameter), piece.inside)
 
     def views(self, spans: Spans) -> Iterator[torch.Tensor]:
         """Views of the parameters that cover these spans, and as little else as their layouts allow."""
-        for piece in self.pieces(spans):
-            tensor = self.tensor(piece.parameter)
-            yield tensor.view(-1)[piece.inside] if tensor.is_contiguous() else tensor
+        return (blocks.around(self.tensor(piece.parameter), piece.inside)[0] for piece in self.pieces(spans))
 
     def devices(self) -> list[torch.device]:
         """The accelerators that hold the parameters."""

@@ -15,7 +15,8 @@ import torch
 from torch.optim import Optimizer
 
 from laconic import _device
-from laconic._exchange import sharded
+from laconic._exchange import blocks, sharded
+from laconic._exchange.room import Room
 from laconic._exchange.trained_parameters import Spans, TrainedParameters, sample
 from laconic.errors import UsageError
 
@@ -111,14 +112,14 @@ class WeightCopies:
         for index, state, key in self._places():
             copies.setdefault(index, []).append(state[key])
         pieces = [piece for piece in self._trained.pieces(spans) if piece.parameter in copies] if copies else []
-        before = [self._trained.values(piece).clone() for piece in pieces]
+        is_whole = pieces and spans is self._trained.whole
+        keep = Room(self._trained.devices()).copy if is_whole else torch.clone
+        before = [keep(self._trained.values(piece)) for piece in pieces]
         yield
         for piece, old in zip(pieces, before):
             for copy in copies[piece.parameter]:
-                flat = copy.detach().contiguous().view(-1)
-                flat[piece.inside] = _moved(flat[piece.inside], old, self._trained.values(piece))
-                if not copy.is_contiguous():
-                    copy.detach().copy_(flat.view(copy.shape))
+                with blocks.writing(copy.detach(), piece.inside) as values:
+                    values.copy_(_moved(values, old, self._trained.values(piece)))
 
     def reset(self) -> None:
         """Makes all copies equal to the weights."""
@@ -146,11 +147,10 @@ class WeightCopies:
                 if type(each) is torch.Tensor and each.layout == torch.strided and each.data_ptr() in addresses:
                     state[key] = each.clone()  # The optimizer has taken it without a copy, and may load it again.
         for index, copy in copies:
-            copy.copy_(_moved(copy, saved["weights"][index], self._trained.tensor(index)))
+            _move(copy, copy, saved["weights"][index], self._trained.tensor(index))
         for index in saved["masters"].keys() & self.masters.keys():
-            self.masters[index].detach().copy_(
-                _moved(saved["masters"][index], saved["weights"][index], self._trained.tensor(index))
-            )
+            master = self.masters[index].detach()
+            _move(master, saved["masters"][index], saved["weights"][index], self._trained.tensor(index))
 
     def offsets(self) -> Iterator[tuple[str, torch.Tensor]]:
         """How far each copy is from its weight. Master weights are left out: they differ only by rounding."""
@@ -186,7 +186,10 @@ def _fits(value: Any, p: torch.Tensor) -> bool:
 
 
 def _equal(copy: torch.Tensor, p: torch.Tensor) -> bool:
-    return _fits(copy, p) and torch.equal(sharded.local(copy).detach().to(p.device, p.dtype), sharded.local(p).detach())
+    if not _fits(copy, p) or sharded.local(copy).shape != sharded.local(p).shape:
+        return False
+    pairs = blocks.of(sharded.local(copy).detach(), sharded.local(p).detach())
+    return all(torch.equal(values.to(weights), weights) for values, weights in pairs)
 
 
 def _are_copies(pairs: list[tuple[torch.Tensor, torch.Tensor]], before: Mapping[int, torch.Tensor] | None) -> bool:
@@ -203,6 +206,11 @@ def _are_copies(pairs: list[tuple[torch.Tensor, torch.Tensor]], before: Mapping[
 
 def _wide(tensor: torch.Tensor) -> torch.Tensor:
     return tensor.to(torch.promote_types(tensor.dtype, torch.float32))
+
+
+def _move(target: torch.Tensor, copy: torch.Tensor, before: torch.Tensor, after: torch.Tensor) -> None:
+    for place, *others in blocks.of(target, copy, before, after):
+        place.copy_(_moved(*others))
 
 
 def _moved(copy: torch.Tensor, before: torch.Tensor, after: torch.Tensor) -> torch.Tensor:

@@ -314,7 +314,7 @@ class Loop(ConnectedScript):
             self.meetings.leave(needs_report=self._final_weights() is not None)
         self.parts.gauge.release()
         self.parts.common.restore_final()
-        self.tensors.trained.release()
+        self.tensors.exchange.release()
         self.first_steps.close()
         self.hooks.remove()
         if self.tensors.late.wrong_at_end:  # The script's last lines would save that model.

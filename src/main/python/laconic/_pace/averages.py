@@ -12,6 +12,7 @@ from typing import Any
 
 import torch
 
+from laconic._exchange import blocks
 from laconic._exchange.mirrors import Mirrors
 from laconic._exchange.readings import Readings
 from laconic._exchange.trained_parameters import sample
@@ -69,7 +70,7 @@ class Average:
             setattr(self._owner, name, before + (getattr(self._owner, name) - before) * (1 + times))
         if self._is_moving:
             share, self._kept = 1 - self._kept, 1.0
-            for mean, p in pairs:
+            for mean, p in (block for pair in pairs for block in blocks.of(*pair)):
                 mean.data.lerp_(p.to(mean), share.to(mean))
 
     def _note_kept(self, kept: torch.Tensor) -> None:

@@ -11,7 +11,7 @@ from torch.optim import Optimizer
 
 from laconic import _device
 from laconic._channel import group
-from laconic._exchange import sharded
+from laconic._exchange import blocks, sharded
 from laconic._exchange.buffers import Buffers
 from laconic._exchange.exchange import Exchange
 from laconic._exchange.finite import Finite
@@ -78,7 +78,10 @@ class Health:
         ]
         sums: dict[torch.device, list[torch.Tensor]] = {}
         for tensor in [*trained.tensors(), *moments] if trained.is_sharded or not group.current.process else ():
-            sums.setdefault(tensor.device, []).append(tensor.detach().sum(dtype=torch.float32))
+            # A CPU makes a copy in float32.
+            sums.setdefault(tensor.device, []).extend(
+                each.sum(dtype=torch.float32) for (each,) in blocks.of(tensor.detach())
+            )
         are_finite: list[bool] = []
         for each in sums.values():
             downloads.add(torch.stack(each), lambda values: are_finite.append(bool(values.isfinite().all())))
@@ -101,10 +104,7 @@ class Health:
         self._exchange.copies.reset()
         self._buffers.local.heal(local, is_finite, are_finite)
         for mean, p in [pair for each in self._averages.all for pair in each.pairs()]:
-            is_healthy = (
-                mean.abs() <= AVERAGE_OVER_WEIGHTS * p.abs().max().to(mean.device) if is_finite else mean.isfinite()
-            )
-            mean.copy_(torch.where(is_healthy, mean, p.to(mean)))
+            _heal_average(mean, p, is_finite)
         self._heal_buffers(buffers, is_finite, are_finite)
 
     def _to_check(self) -> Iterator[torch.Tensor]:
@@ -157,6 +157,12 @@ class Health:
                 del inner.state[p]
 
 
+def _heal_average(average: torch.Tensor, p: torch.Tensor, is_finite: bool) -> None:
+    limit = AVERAGE_OVER_WEIGHTS * torch.maximum(p.max(), -p.min()).to(average.device) if is_finite else None
+    for mean, weights in blocks.of(average, p):
+        mean.copy_(torch.where(mean.isfinite() if limit is None else mean.abs() <= limit, mean, weights.to(mean)))
+
+
 def _shapes(state: Mapping[str, Any]) -> dict[str, torch.Size | None]:
     """A script may have resized a parameter since its last save."""
     return {key: each.shape if torch.is_tensor(each) else None for key, each in state.items()}
@@ -173,6 +179,6 @@ def _moments(state: Any) -> list[torch.Tensor]:
 
 def _assign(tensor: torch.Tensor, whole: torch.Tensor) -> torch.Tensor:
     """As `sharded.assign`, without a wait."""
-    own = sharded.local(tensor).detach()
-    own.copy_(_device.upload(sharded.part(whole, tensor), own.device))
+    for own, values in blocks.of(sharded.local(tensor).detach(), sharded.part(whole, tensor)):
+        own.copy_(_device.upload(values, own.device))
     return tensor

@@ -243,7 +243,10 @@ class Rounds:
     def take_common(self) -> None:
         """Gives the script the common parameters. Call it only when `owed` is 0."""
         if self._exchange.merges and not self._connection.ended:
-            self._exchange.restart(keep_residual=self._request["residual"])
+            if self._request["residual"]:
+                self._exchange.swap(may_round=self.delay == AUTO, has_stepped=self._has_reported_steps)
+            else:
+                self._exchange.restart()
         self._has_common = True
 
     def drop_steps(self) -> None:
