@@ -119,3 +119,10 @@ def test_factors_that_are_too_small_give_a_bounded_step():
         optimizer.step()
         assert 0 < p.abs().max() <= 2
         moments.replace([optimizer], moments.own([optimizer], Downloads()), 0.25)
+
+
+def test_more_factors_than_a_message_holds_are_refused(new_run):
+    setup = "import laconic._loop.parts; laconic._loop.parts.FACTORS_MAX = 9"
+    script = SCRIPT.format(optimizer="torch.optim.AdamW(model.parameters())", options="", setup=setup)
+    run = new_run(script, dealer=SiteDealer()).start()
+    assert "second moments of 10 rows and columns, because at most 9 can travel" in run.errors[0]["error"]

@@ -1,6 +1,9 @@
 """Tests that hold on the stand-in device of `gpu` and on real GPUs. `.ci/gpu` runs them on the real ones."""
 
+import gc
+import os
 from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
 
 import numpy as np
 import pytest
@@ -210,6 +213,21 @@ def test_a_thread_saves_large_moments(last, tmp_path, monkeypatch):
     state = {"state": {0: {"exp_avg": moment}}, "param_groups": []}
     files.save_beside_checkpoint({"round": 1, "groups": {"Adam": []}, "states": {"Adam": state}})
     assert files.newest(1, [last])["states"]["Adam"]["state"][0]["exp_avg"].tolist() == list(range(10, 1000))
+
+
+@pytest.mark.skipif(not os.path.exists("/proc/self/maps"), reason="needs Linux")
+def test_a_large_state_is_mapped_and_its_counts_do_not_keep_the_file(last, tmp_path, monkeypatch):
+    def is_mapped():
+        gc.collect()
+        return str(tmp_path) in Path("/proc/self/maps").read_text()
+
+    monkeypatch.setattr(checkpoint, "MAPPED_BYTES", 100_000)
+    files = checkpoint.StateFiles(str(tmp_path / "state"), pytest.fail, pytest.fail)
+    state = {"state": {0: {"exp_avg": torch.arange(30_000.0).to(last), "step": torch.tensor(7.0)}}, "param_groups": []}
+    files.save_beside_checkpoint({"round": 1, "groups": {"Adam": []}, "states": {"Adam": state}})
+    read = files.newest(1, [last])["states"]["Adam"]["state"][0]
+    assert is_mapped() and read.pop("exp_avg").tolist() == list(range(30_000))
+    assert not is_mapped() and read["step"] == 7
 
 
 def test_a_save_copies_a_storage_in_pieces_through_pinned_memory(last, monkeypatch):

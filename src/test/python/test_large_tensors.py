@@ -3,6 +3,8 @@
 The large tensors lie in sparse files, and only a few of their pages are touched.
 """
 
+import json
+
 import numpy as np
 import pytest
 from nets import torch
@@ -18,6 +20,7 @@ from laconic._exchange.finite import Finite
 from laconic._exchange.ranges import Ranges
 from laconic._exchange.residual_check import ResidualCheck
 from laconic._exchange.trained_parameters import TrainedParameters
+from laconic._recovery import moment_codes, moments
 
 EDGE = 1 << 31
 ROWS, COLUMNS = (1 << 16) + 1, 1 << 16
@@ -71,6 +74,21 @@ def test_ranges_and_samples_reach_the_end_of_seven_billion_parameters(tmp_path):
     check, window = ResidualCheck(trained.size), torch.ones(2_000_000)
     check.reported(window, [(6_998_000_000, 7_000_000_000, 0)])
     assert "100% of its training unsent" in check.warning(0)
+
+
+def test_a_returning_worker_gets_the_moments_on_both_sides_of_an_edge(sparse):
+    optimizer = torch.optim.Adam([p := torch.nn.Parameter(sparse())])
+    optimizer.state[p] = {"exp_avg_sq": sparse()}
+    optimizer.state[p]["exp_avg_sq"].view(-1)[EDGE - 1 : EDGE + 1] = torch.tensor([2.0, 8.0])
+    wanted = [("it", 0, "exp_avg_sq", "logarithm", 0, p.numel())]
+    parts = [part for parts, _ in moments._pieces(wanted) for part in parts]
+    assert [part[4] for part in parts] + [p.numel()] == [0] + [part[5] for part in parts]
+
+    (part,) = [each for each in parts if each[4] < EDGE < each[5]]
+    values = moment_codes.decode("logarithm", moments.answer({"it": optimizer}, json.dumps([part])), part[5] - part[4])
+
+    assert (values.nonzero().flatten() + part[4]).tolist() == [EDGE - 1, EDGE]
+    assert values[values != 0].tolist() == pytest.approx([2, 8])
 
 
 class Largest(TorchFunctionMode):

@@ -13,7 +13,10 @@ import pytest
 from nets import torch
 
 # isort: split
+import gpu
+
 from laconic._recovery import moment_codes, moments
+from laconic._script import object_states
 
 
 def stepped(kind, count=100_000):
@@ -65,6 +68,23 @@ def test_a_copy_overwrites_the_old_moments_and_tells_the_time_left(monkeypatch):
     state, _ = copied(stepped(torch.optim.RMSprop), {"it": {"state": {0: {"square_avg": old}}}}, told.append)
     assert state[0]["square_avg"] is old and old.all()
     assert told == ["25% of 0 MB, about 60 s left", "75% of 0 MB, about 20 s left"]
+
+
+def test_a_copy_goes_straight_to_the_gpu_and_the_optimizer_takes_it():
+    peer, stale = stepped(torch.optim.AdamW), torch.zeros(100_000)
+    with gpu.installed() as gpus:
+        p = torch.nn.Parameter(torch.zeros(100_000, device="cuda"))
+        own = {"it": torch.optim.AdamW([p])}
+        found = moments.copy(
+            partial(moments.answer, {"it": peer}), own, {"it": {"state": {0: {"exp_avg_sq": stale}}}}, print
+        )
+        object_states.load(own, {"it": {**peer.state_dict(), **found["it"]}})
+        counts, state = gpus.take_counts(), found["it"]["state"][0]
+        assert counts["uploaded"] == 400_000 and not stale.any()
+        assert all(own["it"].state[p][key].data_ptr() == state[key].data_ptr() for key in ("exp_avg", "exp_avg_sq"))
+        torch.testing.assert_close(
+            state["exp_avg_sq"].cpu(), peer.state_dict()["state"][0]["exp_avg_sq"], rtol=0.07, atol=0
+        )
 
 
 def losses_after_a_return(seed):

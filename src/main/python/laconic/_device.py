@@ -24,6 +24,9 @@ A larger report waits several times, and a larger tensor or merge is not pinned.
 PIECE_BYTES = 32 << 20
 """A second thread downloads so much at a time."""
 
+UNMAPPED_BYTES = 64 << 10
+"""A smaller tensor of a mapped file is copied. It may stay, as Adam's count does, and would keep the file on disk."""
+
 RESERVE = 0.05
 """The share of a GPU's memory that is never spare. The allocator leaves gaps, and a later batch may be larger."""
 
@@ -340,6 +343,7 @@ def load(
     homes: dict[int, torch.device] = {}
 
     def note(storage: Any, location: str) -> Any:
+        storage = storage.clone() if maps and storage.nbytes() <= UNMAPPED_BYTES else storage
         homes[storage.data_ptr()] = home(torch.device(location), devices)
         return storage
 

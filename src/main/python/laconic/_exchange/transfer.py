@@ -5,16 +5,17 @@ Unlike a pickle, these bytes cannot make their reader run code.
 
 from __future__ import annotations
 
+import io
 import json
-from collections import Counter
-from collections.abc import Mapping, Sequence
-from mmap import mmap
+from collections import Counter, deque
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
 import numpy as np
 import torch
 
 from laconic import _device
+from laconic._exchange.room import Room
 
 SEQUENCES = {"list": list, "tuple": tuple, "set": set}
 
@@ -26,31 +27,83 @@ NumPy makes a tensor's memory fixed in size, and an observer resizes its buffers
 
 
 def encode(value: Any) -> bytes:
-    return b"".join(parts(value))
+    return Encoding(value).joined()
 
 
-def parts(value: Any) -> list[Any]:
+class Encoding:
     """A line of JSON, followed by the bytes of all tensors.
 
     A dict entry of an unsupported type, such as a function, is left out.
     """
-    arrays: list[Any] = []
-    return [json.dumps(_described(value, arrays)).encode(), b"\n", *arrays]
+
+    def __init__(self, value: Any) -> None:
+        """Reads no tensor."""
+        self._tensors: list[torch.Tensor] = []
+        self._line = json.dumps(_described(value, self._tensors)).encode() + b"\n"
+        self.size = len(self._line) + sum(map(_size, self._tensors))
+
+    def joined(self) -> bytes:
+        return b"".join([self._line, *(bytes_of(_plain(each)) for each in self._tensors)])
+
+    def chunks(self, size: int, on_copied: Callable[[], None]) -> Iterator[bytes]:
+        """Copies the tensors now, so that the script may train on. The chunks free those copies one after the other.
+
+        on_copied: is called after each tensor.
+        """
+        room, parts = Room(is_alone=True), deque([memoryview(self._line)])
+        for each in self._tensors:
+            parts.append(bytes_of(room.copy(_plain(each))))
+            on_copied()
+        return _cut(parts, size)
 
 
-def decode(data: bytes | mmap, devices: Sequence[torch.device] = ()) -> Any:
+def _cut(parts: deque[memoryview], size: int) -> Iterator[bytes]:
+    while parts:
+        taken, left = [], size
+        while parts and left:
+            part = parts.popleft()
+            taken.append(part[:left])
+            if len(part) > left:
+                parts.appendleft(part[left:])
+            left -= len(taken[-1])
+        yield b"".join(taken)
+
+
+def decode(data: bytes, devices: Sequence[torch.device] = ()) -> Any:
     """devices: the accelerators of this process's model.
 
-    The first gets the tensors that were on an accelerator, except moments.
+    The first gets the tensors that were on an accelerator, except moments and an optimizer's copies of the weights.
     """
-    end = data.find(b"\n")
-    return _Reader(data, end + 1).value(json.loads(data[:end]), devices)
+    return decode_chunks([data], devices)
+
+
+def decode_chunks(chunks: Iterable[bytes], devices: Sequence[torch.device] = ()) -> Any:
+    """As `decode`, and holds one chunk at a time. Raises an EOFError if a chunk is empty or missing."""
+    stream = io.BufferedReader(_Chunks(iter(chunks)))
+    if not (line := stream.readline()).endswith(b"\n"):
+        raise EOFError
+    # Only a tensor on its way to an accelerator may wait in a file. Any other may become the script's own.
+    return _Reader(stream, Room() if devices else None).value(json.loads(line), devices)
+
+
+class _Chunks(io.RawIOBase):
+    def __init__(self, chunks: Iterator[bytes]) -> None:
+        self._chunks, self._rest = chunks, memoryview(b"")
+
+    def readable(self) -> bool:
+        return True
+
+    def readinto(self, place: Any) -> int:
+        self._rest = self._rest or memoryview(next(self._chunks, b""))
+        count = min(len(place), len(self._rest))
+        place[:count], self._rest = self._rest[:count], self._rest[count:]
+        return count
 
 
 def outline(data: bytes) -> tuple[Any, int]:
     """The value with tensors that have only their shapes, and the size of its encoding. Reads only the line of JSON."""
     end = data.index(b"\n")
-    reader = _Outliner(data, end + 1)
+    reader = _Outliner(end + 1)
     return reader.value(json.loads(data[:end])), reader.at
 
 
@@ -60,7 +113,16 @@ def bytes_of(tensor: torch.Tensor) -> memoryview:
     return flat.as_strided(flat.shape, (1,)).view(torch.uint8).numpy().data
 
 
-def _described(value: Any, arrays: list[Any]) -> Any:
+def _plain(tensor: torch.Tensor) -> torch.Tensor:
+    is_coded = type(tensor).__module__.startswith("torchao")
+    return _device.to_host(tensor).dequantize().to(tensor.dtype) if is_coded else tensor
+
+
+def _size(tensor: torch.Tensor) -> int:
+    return tensor.numel() * tensor.dtype.itemsize
+
+
+def _described(value: Any, arrays: list[torch.Tensor]) -> Any:
     if isinstance(value, np.generic):
         value = value.item()
     if value is None or isinstance(value, (bool, int, float, str)):
@@ -68,21 +130,9 @@ def _described(value: Any, arrays: list[Any]) -> Any:
     if isinstance(value, np.ndarray):
         return {"array": _described(torch.from_numpy(value.copy()), arrays)}
     if isinstance(value, torch.Tensor) and value.layout == torch.strided:
-        arrays.append(
-            bytes_of(
-                _device.to_host(value).dequantize().to(value.dtype)
-                if type(value).__module__.startswith("torchao")
-                else value
-            )
-        )
-        return {
-            "tensor": [
-                str(value.dtype).partition(".")[2],
-                list(value.shape),
-                arrays[-1].nbytes,
-                not _device.is_on_host(value),
-            ]
-        }
+        arrays.append(value)
+        dtype = str(value.dtype).partition(".")[2]
+        return {"tensor": [dtype, list(value.shape), _size(value), not _device.is_on_host(value)]}
     if isinstance(value, Mapping):
         items = []
         for key, each in value.items():
@@ -99,8 +149,8 @@ def _described(value: Any, arrays: list[Any]) -> Any:
 
 
 class _Reader:
-    def __init__(self, data: bytes | mmap, at: int) -> None:
-        self._data, self.at = data, at
+    def __init__(self, stream: io.BufferedReader, room: Room | None) -> None:
+        self._stream, self._room = stream, room
 
     def value(self, described: Any, devices: Sequence[torch.device] = ()) -> Any:
         if not isinstance(described, dict):
@@ -113,11 +163,9 @@ class _Reader:
         if kind in SEQUENCES:
             return SEQUENCES[kind](self.value(each, devices) for each in content)
         # A GPU may have no room for a second set of moments.
-        is_optimizer = any(key == "param_groups" for key, _ in content)
-        items = {
-            self.value(key): self.value(each, () if is_optimizer and key == "state" else devices)
-            for key, each in content
-        }
+        keys = [key for key, _ in content]
+        waiting = ["state"] if "param_groups" in keys else keys if "masters" in keys and "weights" in keys else []
+        items = {self.value(key): self.value(each, () if key in waiting else devices) for key, each in content}
         return Counter(items) if kind == "counter" else items
 
     def _array(self, tensor: torch.Tensor) -> Any:
@@ -126,14 +174,18 @@ class _Reader:
     def _tensor(
         self, devices: Sequence[torch.device], dtype: str, shape: list[int], size: int, on_device: bool
     ) -> torch.Tensor:
-        tensor = torch.empty(shape, dtype=getattr(torch, dtype), device="cpu")
-        if size:
-            tensor.reshape(-1).view(torch.uint8).numpy()[:] = np.frombuffer(self._data, np.uint8, size, self.at)
-        self.at += size
-        return _device.upload(tensor, devices[0]) if on_device and devices else tensor
+        kind, moves = getattr(torch, dtype), on_device and bool(devices)
+        waits = on_device and not moves
+        tensor = self._room.empty(shape, kind) if self._room and waits else torch.empty(shape, dtype=kind, device="cpu")
+        if size and self._stream.readinto(tensor.reshape(-1).view(torch.uint8).numpy().data) != size:
+            raise EOFError
+        return _device.upload(tensor, devices[0]) if moves else tensor
 
 
 class _Outliner(_Reader):
+    def __init__(self, at: int) -> None:
+        self.at = at
+
     def _array(self, tensor: torch.Tensor) -> Any:
         return tensor
 

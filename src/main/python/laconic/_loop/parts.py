@@ -13,7 +13,7 @@ from laconic._checks.step_check import StepCheck
 from laconic._exchange.second_moments import SecondMoments
 from laconic._loop.connected_script import ConnectedScript
 from laconic._loop.tensors import Tensors
-from laconic._pace.common_moments import CommonMoments
+from laconic._pace.common_moments import FACTORS_MAX, CommonMoments
 from laconic._pace.equal_steps import EqualSteps
 from laconic._pace.lanes import Lanes
 from laconic._pace.own_pace import OwnPace
@@ -34,6 +34,7 @@ from laconic._rounds.common_model import CommonModel, Weights
 from laconic._rounds.meetings import Meetings
 from laconic._rounds.rounds import WARM_UP_ROUNDS, Events, Rounds
 from laconic._rounds.token_weights import TokenWeights
+from laconic.errors import UsageError
 
 
 class Parts:
@@ -146,6 +147,11 @@ class Parts:
         script, sites = self._script, self._script.sites
         if not (sites and script.gate and script.sharing.dealt_to and sites.options.share_moments):
             return None
+        if second.size > FACTORS_MAX:
+            raise UsageError(
+                f"the sites cannot share the second moments of {second.size} rows and columns, "
+                f"because at most {FACTORS_MAX} can travel: pass share_moments=False"
+            )
         script.gate.shared.bytes_of_moments = 1 + second.size
         return CommonMoments(script.connection, self.rounds, sites, script.objects, second, self._tensors.trained.size)
 

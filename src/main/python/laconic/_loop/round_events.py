@@ -127,6 +127,7 @@ class RoundEvents:
         parts.start_comparison.compare_update()
         script.first_steps.compare()
         parts.tokens.on_merge()
+        script.peers.drop_old_offers()
         parts.buffer_rounds.load_for_round()
         if script.sites and not script.sites.absent:
             parts.recovery.snapshots.norms.on_merge(position.step)

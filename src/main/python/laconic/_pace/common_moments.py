@@ -34,6 +34,9 @@ OF_SIGNS, TURNS_MAX = 0.15, 4
 
 SHARE_MIN = 1 / 16
 
+FACTORS_MAX = 2_147_000_000
+"""A post is one message. Only a model of huge vectors, or of tensors with few rows, has so many factors."""
+
 PENDING = b"?"
 
 Look = Callable[[_device.Downloads], Callable[[], bool]]
@@ -158,8 +161,9 @@ def encoded(factors: np.ndarray) -> bytes:
 
 
 def decoded(data: bytes) -> np.ndarray:
-    codes = np.frombuffer(data, np.uint8)[1:].astype(np.float64)
-    return np.where(codes, np.exp2((codes - CODE_OF_ONE) / 2), 0).astype(np.float32)
+    codes = np.arange(256.0)
+    values: np.ndarray = np.where(codes, np.exp2((codes - CODE_OF_ONE) / 2), 0).astype(np.float32)
+    return values[np.frombuffer(data, np.uint8)[1:]]
 
 
 def _remark(optimizer: Optimizer) -> str:

@@ -29,6 +29,10 @@ COST = 50
 """The pause between periodic saves is at least this many times as long as the last save took."""
 
 
+MAPPED_BYTES = 1 << 30
+"""A larger state on its way to a GPU is mapped, and so needs no main memory."""
+
+
 def _read(path: str, devices: Sequence[torch.device], maps: bool) -> SavedState:
     """The optimizers' moments wait on the host.
 
@@ -40,6 +44,7 @@ def _read(path: str, devices: Sequence[torch.device], maps: bool) -> SavedState:
             each.get("state") for each in saved["states"].values() if isinstance(each, dict) and "param_groups" in each
         ]
 
+    maps = maps or bool(devices) and os.path.getsize(path) > MAPPED_BYTES
     saved: SavedState = _device.load(path, devices, moments, maps)
     # Only this machine's own processes have made these bytes: a state from a peer cannot hold the type `bytes`.
     saved["followers_drawn"] = [

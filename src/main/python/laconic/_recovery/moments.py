@@ -15,7 +15,7 @@ from torch.optim import Optimizer
 
 from laconic import _device
 from laconic._channel import group
-from laconic._exchange import sharded, transfer
+from laconic._exchange import blocks, sharded, transfer
 from laconic._recovery import moment_codes
 from laconic._script.optimizers import parameters
 
@@ -78,10 +78,9 @@ def _tensors(optimizers: Mapping[str, Optimizer], parts: list[Part]) -> list[tor
 
 def _share(tensor: torch.Tensor, start: int, stop: int) -> tuple[int, torch.Tensor]:
     """What this process has of a range in a tensor, after its place in that range."""
-    first = sharded.offset(tensor)
-    return max(0, first - start), sharded.local(tensor).detach().reshape(-1)[
-        max(0, start - first) : max(0, stop - first)
-    ]
+    first, own = sharded.offset(tensor), sharded.local(tensor).detach()
+    inside = slice(*(min(own.numel(), max(0, each - first)) for each in (start, stop)))
+    return max(0, first - start), blocks.entries(own, inside)
 
 
 def _layout(optimizers: Mapping[str, Optimizer]) -> bytes:
@@ -132,12 +131,13 @@ def copy(
     layout = transfer.decode(reply)
     moments: Moments = layout["scalars"]
     wanted: list[Part] = []
-    held = {(name, index): p for name, each in optimizers.items() for index, p in enumerate(parameters(each))}
+    held = {name: parameters(each) for name, each in optimizers.items()}
     for name, index, key, code, shape, kind in layout["tensors"]:
         stale = old.get(name, {}).get("state", {}).get(index, {}).get(key)
-        moments[name]["state"][index][key] = tensor = _room(
-            stale, held.get((name, index)), torch.Size(shape), getattr(torch, kind)
-        )
+        p = held[name][index] if index < len(held.get(name, ())) else None
+        takes_place = p is not None and not optimizers[name].state.get(p) and not _device.is_paged(optimizers[name])
+        tensor = _room(stale, p, torch.Size(shape), getattr(torch, kind), takes_place)
+        moments[name]["state"][index][key] = tensor
         if code == moment_codes.ZERO:
             tensor.zero_()
         else:
@@ -154,9 +154,13 @@ def copy(
     return moments
 
 
-def _room(stale: Any, p: Any, shape: torch.Size, dtype: torch.dtype) -> torch.Tensor:
-    if sharded.is_sharded(p) and shape == p.shape and not sharded.is_sharded(stale):
+def _room(stale: Any, p: Any, shape: torch.Size, dtype: torch.dtype, takes_place: bool) -> torch.Tensor:
+    """takes_place: whether the optimizer will take this very tensor, so that it need not wait on the host."""
+    fits = p is not None and shape == p.shape
+    if fits and sharded.is_sharded(p) and not sharded.is_sharded(stale):
         return sharded.empty(p, dtype)
+    if fits and takes_place and not sharded.is_sharded(p) and not _device.is_on_host(p) and p.is_contiguous():
+        return torch.empty(shape, dtype=dtype, device=p.device)
     if isinstance(stale, torch.Tensor) and (stale.shape, stale.dtype) == (shape, dtype) and stale.is_contiguous():
         return stale
     return torch.empty(shape, dtype=dtype, device="cpu")

@@ -80,6 +80,8 @@ class BufferRounds:
     def collect(self, occasion: Occasion, downloads: _device.Downloads) -> Callable[[], None]:
         """Starts finding the changed tensors and copying them for the report. The returned function publishes them."""
         buffers, round = self._buffers, self._connection.round + 1
+        if occasion != "round":  # `is_behind` may have found further tensors.
+            self._check_size()
         looked = buffers.look(downloads, round if occasion == "round" else None)
         entries: dict[str, bytes] = {}
         group.current.on_leader(

@@ -4,10 +4,10 @@ state."""
 from __future__ import annotations
 
 import json
-import mmap
-import tempfile
-from collections.abc import Callable, Collection, Sequence
-from typing import IO, Any
+import time
+from collections.abc import Callable, Collection, Iterator, Sequence
+from contextlib import suppress
+from typing import Any, NamedTuple
 
 import torch
 
@@ -20,7 +20,16 @@ NO_ROUND = -2
 """Earlier than every round, so a gather waits for no worker."""
 
 CHUNK_BYTES = 64 << 20
-"""A larger state, such as a real model's moments, is stored in a temporary file and sent in chunks."""
+"""A larger state, such as a real model's moments, is copied, and sent in chunks."""
+
+OFFER_SECONDS = 3600
+"""Such a copy is dropped if no chunk is fetched for so long. The asking worker may be gone."""
+
+
+class _Offer(NamedTuple):
+    chunks: Iterator[bytes]
+    wanted: range  # the chunks that are still to be fetched
+    used_at: float
 
 
 class Peers:
@@ -35,7 +44,7 @@ class Peers:
         A function returns a state, bytes, or None for nothing.
         """
         self.sharded_topics: Collection[str] = ()  # those whose state all processes of this worker put together
-        self._offered: dict[int, IO[bytes]] = {}
+        self._offered: dict[int, _Offer] = {}  # by the asking worker
 
     @property
     def others(self) -> list[int]:
@@ -46,6 +55,10 @@ class Peers:
         """Stores a value in the JVM, where other workers can gather it. brief: whether only this round needs the
         key."""
         self._connection.tell({"publish": key, "brief": brief}, json.dumps(value).encode())
+
+    def drop_old_offers(self) -> None:
+        oldest = time.monotonic() - OFFER_SECONDS
+        self._offered = {asker: each for asker, each in self._offered.items() if each.used_at >= oldest}
 
     def gather(self, key: str, value: Any, wait: bool = True) -> list[Any]:
         """All workers' values for a key; None for a worker that has none in this round. All get the same list."""
@@ -101,13 +114,10 @@ class Peers:
         state = transfer.decode(reply, devices) if reply else None
         if not isinstance(state, dict) or "chunks" not in state:
             return state
-        with tempfile.TemporaryFile() as file:
-            for index in range(state["chunks"]):
-                if not file.write(self._call(worker, {"chunk": index})):
-                    return None
-            file.flush()
-            with mmap.mmap(file.fileno(), 0, access=mmap.ACCESS_READ) as data:
-                return transfer.decode(data, devices)
+        with suppress(EOFError):
+            chunks = (self._call(worker, {"chunk": index}) for index in range(state["chunks"]))
+            return transfer.decode_chunks(chunks, devices)
+        return None
 
     def _call(self, worker: int, request: dict[str, Any]) -> bytes:
         data = json.dumps({**request, "asker": self._connection.sharing.worker}).encode()
@@ -128,14 +138,19 @@ class Peers:
             state = group.current.on_leader(lambda: self._state(topic, request))
         if state is None or isinstance(state, bytes):
             return state
-        parts = transfer.parts(state)
-        if sum(map(len, parts)) <= CHUNK_BYTES:
-            return b"".join(parts)
-        if request["asker"] in self._offered:
-            self._offered[request["asker"]].close()
-        self._offered[request["asker"]] = file = tempfile.TemporaryFile()  # noqa: SIM115 (its last chunk closes it)
-        file.writelines(parts)
-        return transfer.encode({"chunks": -(-file.tell() // CHUNK_BYTES)})
+        encoding = transfer.Encoding(state)
+        if encoding.size <= CHUNK_BYTES:
+            return encoding.joined()
+        self._offered.pop(request["asker"], None)
+        try:
+            chunks = encoding.chunks(CHUNK_BYTES, self._connection.channel.progress)
+        except OSError as error:
+            worker = self._connection.sharing.worker
+            self._connection.warn(f"Worker {worker} cannot give worker {request['asker']} its state: {error}.")
+            return None
+        count = -(-encoding.size // CHUNK_BYTES)
+        self._offered[request["asker"]] = _Offer(chunks, range(count), time.monotonic())
+        return transfer.encode({"chunks": count})
 
     def _state(self, topic: str, request: Request) -> Any:
         """What another worker may have of the topic's state."""
@@ -146,13 +161,12 @@ class Peers:
 
     def _chunk(self, request: Request) -> bytes | None:
         """The requested chunk of an offered state; None if an earlier process of this worker made the offer."""
-        if not (file := self._offered.get(request["asker"])):
+        offer = self._offered.pop(request["asker"], None)
+        if not offer or request["chunk"] != offer.wanted[0]:
             return None
-        file.seek(request["chunk"] * CHUNK_BYTES)
-        chunk = file.read(CHUNK_BYTES)
-        if not file.read(1):
-            self._offered.pop(request["asker"]).close()
-        return chunk
+        if offer.wanted[1:]:
+            self._offered[request["asker"]] = _Offer(offer.chunks, offer.wanted[1:], time.monotonic())
+        return next(offer.chunks)
 
     def _end(self, _: Request) -> dict[str, int | None]:
         return {"end": self._connection.round if self._connection.state.is_in(Phase.LEFT) else None}

@@ -1,6 +1,8 @@
 package laconic.script.worker;
 
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
@@ -17,6 +19,8 @@ final class MomentPool {
             .mapToDouble(code -> code == 0 ? 0 : StrictMath.pow(2, code / 2.0))
             .toArray();
 
+    private record Weighted(long weight, byte[] codes) {}
+
     /** By site and round. */
     private final Map<Integer, TreeMap<Long, byte[]>> posts = new HashMap<>();
 
@@ -28,23 +32,23 @@ final class MomentPool {
         if (own.size() > 2) {
             own.pollFirstEntry();
         }
-        double[] sum = new double[codes.length];
-        double total = 0;
+        List<Weighted> counted = new ArrayList<>();
         for (int site = 0; site < request.weights().size(); site++) {
             Map.Entry<Long, byte[]> post = site == request.site()
                     ? own.lastEntry()
                     : posts.getOrDefault(site, new TreeMap<>()).lowerEntry(request.round());
-            if (post != null && post.getValue().length == sum.length) {
-                long weight = request.weights().get(site);
-                total += weight;
-                for (int i = 0; i < sum.length; i++) {
-                    sum[i] += weight * VALUES[post.getValue()[i] & 0xff];
-                }
+            if (post != null && post.getValue().length == codes.length) {
+                counted.add(new Weighted(request.weights().get(site), post.getValue()));
             }
         }
-        byte[] mean = new byte[sum.length];
-        for (int i = 0; i < sum.length; i++) {
-            mean[i] = code(sum[i] / total);
+        double total = counted.stream().mapToLong(Weighted::weight).sum();
+        byte[] mean = new byte[codes.length];
+        for (int i = 0; i < mean.length; i++) {
+            double sum = 0;
+            for (Weighted each : counted) {
+                sum += each.weight * VALUES[each.codes[i] & 0xff];
+            }
+            mean[i] = code(sum / total);
         }
         return mean;
     }
