@@ -126,6 +126,28 @@ def test_an_evaluation_moves_the_own_model_only_if_the_gpu_is_full(gpus, files, 
     assert torch.equal(weights(exchange), OWN.bfloat16())
 
 
+EPOCHS = """
+    laconic._rounds.rounds.Rounds._is_far_ahead = lambda _: True  # The run repeats.
+    laconic._exchange.residual.EXACT_BYTES_MAX = {most}
+    torch.manual_seed(1)
+    model = nn.Linear(4, 3)
+    optimizer = torch.optim.SGD(model.parameters(), 0.1)
+    with laconic.sync(model, optimizer) as run:
+        for step in run.steps(12):
+            model(toy.INPUTS[step + 20 * run.rank]).square().mean().backward()
+            toy.step(optimizer)
+            if step % 4 == 3:
+                run.average()
+                toy.record(common=model.weight)
+"""
+
+
+def test_a_loop_trains_alike_with_a_rounded_residual(finished):
+    exact, rounded = (finished(EPOCHS.format(most=most), delay=-1, fragments=2) for most in (1 << 30, 0))
+    first, second = rounded.values("common")
+    assert first == second and len(first) == 3 and 0 < abs(exact.x - rounded.x).max() < 1e-3
+
+
 def test_a_full_disk_is_named(gpus, monkeypatch):
     def fail(*_):
         raise OSError(errno.ENOSPC, "No space left on device")

@@ -149,7 +149,7 @@ def _described(value: Any, arrays: list[torch.Tensor]) -> Any:
 
 
 class _Reader:
-    def __init__(self, stream: io.BufferedReader, room: Room | None) -> None:
+    def __init__(self, stream: io.BufferedIOBase, room: Room | None) -> None:
         self._stream, self._room = stream, room
 
     def value(self, described: Any, devices: Sequence[torch.device] = ()) -> Any:

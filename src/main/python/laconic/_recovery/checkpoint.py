@@ -34,15 +34,14 @@ MAPPED_BYTES = 1 << 30
 
 
 def _read(path: str, devices: Sequence[torch.device], maps: bool) -> SavedState:
-    """The optimizers' moments wait on the host.
+    """The optimizers' moments and copies of the weights wait on the host.
 
     A return may compare several states, and a GPU may have room for only one.
     """
 
     def moments(saved: SavedState) -> list[Any]:
-        return [
-            each.get("state") for each in saved["states"].values() if isinstance(each, dict) and "param_groups" in each
-        ]
+        optimizers = [each for each in saved["states"].values() if isinstance(each, dict) and "param_groups" in each]
+        return [saved.get("copies"), *(each.get("state") for each in optimizers)]
 
     maps = maps or bool(devices) and os.path.getsize(path) > MAPPED_BYTES
     saved: SavedState = _device.load(path, devices, moments, maps)

@@ -186,6 +186,7 @@ class Recovery:
         is_current = bool(own and own["round"] == round and not self._read)
         exact = is_current or round == connection.first_round or connection.sampled and not returning
         if own and exact:
+            self._prepared = None  # A GPU may have room for only one set of moments.
             self.snapshots.restore(own)
         self.peer_states.older = own
         compare_start()
@@ -197,6 +198,7 @@ class Recovery:
         self._has_stopped_with_others = bool(own and recent is not None and own["round"] == stop_round)
         if not has_state:
             has_state = self._copy_peer(recent, lambda _: True, own)
+        self._prepared = None
         if not has_state and not own:  # Nobody has the open round's state, and an older one is better than none.
             has_state = self._copy_peer(None, lambda _: True, topic="older")
         if not has_state:
@@ -217,7 +219,7 @@ class Recovery:
             step = stop_step if round == stop_round else first_step_of(self.resumption.restored)
             connection.tell({"remark": f"The run goes on from step {step}, in round {round}."})
         self._state.on_restored()
-        self._read = self._prepared = self.peer_states.older = None
+        self._read = self.peer_states.older = None
         self._has_stopped_with_others = False
         if own and is_current:
             rounds.taken, rounds.unsent = own.get("taken", 0), own.get("unsent", 0)
