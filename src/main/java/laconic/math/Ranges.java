@@ -97,7 +97,7 @@ public final class Ranges {
                 from,
                 from + count,
                 (range, first, some, offset) ->
-                        kernels.add(1, range.floats(), first, some, into, at + (int) (offset + first - from)));
+                        range.addTo(first, some, into, at + (int) (offset + first - from), kernels));
     }
 
     /** The coordinates {@code from} … {@code to} − 1, rounded to float32. */

@@ -1,5 +1,7 @@
 package laconic.math;
 
+import java.util.function.Consumer;
+
 /** A lasting vector of a node, stored in float64, or <b>packed</b> in float32 to halve its memory. */
 public final class StateVector {
 
@@ -13,13 +15,13 @@ public final class StateVector {
     }
 
     private final double[] wide;
-    private final float[] packed;
+    private final PackedEntries packed;
     private boolean isSavedWide;
 
     /** Null for none. */
     private Runnable postponed;
 
-    private StateVector(double[] wide, float[] packed) {
+    private StateVector(double[] wide, PackedEntries packed) {
         this.wide = wide;
         this.packed = packed;
     }
@@ -30,11 +32,44 @@ public final class StateVector {
     }
 
     public static StateVector of(float[] values) {
-        return new StateVector(null, values);
+        return new StateVector(null, new PackedEntries(values));
     }
 
     public static StateVector packedZeros(int length) {
-        return new StateVector(null, new float[length]);
+        return of(new float[length]);
+    }
+
+    /** Packed zeros for one range of a model. They take no memory until they change. */
+    public static StateVector empty(int length) {
+        return new StateVector(null, new PackedEntries(length));
+    }
+
+    /** Whether this vector has been {@link #empty} so far. */
+    public boolean isEmpty() {
+        return isPacked() && packed.isEmpty();
+    }
+
+    /** Keeps the entries of an empty vector in a store, from this position on. Such a vector has no {@link #floats}. */
+    public void storeIn(FloatStore store, long position) {
+        packed.storeIn(store, position);
+    }
+
+    /**
+     * Takes the entries of another packed vector, without a copy until one of the two changes.
+     *
+     * @return the former array, if nobody reads it through this vector any more; else null
+     */
+    public float[] share(StateVector other) {
+        return packed.share(other.packed);
+    }
+
+    public boolean shares(StateVector other) {
+        return packed.shares(other.packed);
+    }
+
+    /** Stops sharing without an allocation. {@code copy} must have this vector's entries. */
+    public void separate(float[] copy) {
+        packed.separate(copy);
     }
 
     /** A vector of zeros with this vector's length and type. */
@@ -43,7 +78,7 @@ public final class StateVector {
     }
 
     public int length() {
-        return isPacked() ? packed.length : wide.length;
+        return isPacked() ? packed.length() : wide.length;
     }
 
     public boolean isPacked() {
@@ -65,9 +100,19 @@ public final class StateVector {
         return isPacked() ? Float.BYTES : Double.BYTES;
     }
 
-    /** The array of a packed vector. */
+    /** The array of a packed vector, which the caller may change until the vector is next shared. */
     public float[] floats() {
-        return packed;
+        return packed.toChange();
+    }
+
+    /** The same for reading, by the thread that changes the vector. The array may be longer than the vector. */
+    public float[] floatsToRead() {
+        return packed.toRead();
+    }
+
+    /** Lets the caller change a span of a packed vector, also of one in a store. Only that span of the array is valid. */
+    public void edit(Span span, Consumer<float[]> change) {
+        packed.edit(span, change);
     }
 
     /** The vector's own array; of a packed vector, a copy. */
@@ -87,15 +132,22 @@ public final class StateVector {
             System.arraycopy(wide, from, into, at, count);
             return;
         }
-        for (int done = 0; done < count; done += BLOCK) { // Short calls get compiled sooner.
-            Kernels.of(length()).widen(packed, from + done, Math.min(BLOCK, count - done), into, at + done);
-        }
+        packed.read(from, count, (array, first) -> {
+            for (int done = 0; done < count; done += BLOCK) { // Short calls get compiled sooner.
+                Kernels.of(length()).widen(array, first + done, Math.min(BLOCK, count - done), into, at + done);
+            }
+        });
+    }
+
+    /** Adds such entries of a packed vector to {@code into}. */
+    void addTo(int from, int count, float[] into, int at, FloatProductKernels kernels) {
+        packed.read(from, count, (array, first) -> kernels.add(1, array, first, count, into, at));
     }
 
     /** The same, rounded to float32. */
     public void read(int from, int count, float[] into, int at) {
         if (isPacked()) {
-            System.arraycopy(packed, from, into, at, count);
+            packed.read(from, count, into, at);
         } else {
             Kernels.of(length()).narrow(wide, from, count, into, at);
         }
@@ -107,16 +159,31 @@ public final class StateVector {
             System.arraycopy(values, at, wide, from, count);
             return;
         }
+        boolean isDirect = packed.hasOwnArray();
+        float[] array = isDirect ? packed.toChange() : new float[count];
         for (int done = 0; done < count; done += BLOCK) {
-            Kernels.of(length()).narrow(values, at + done, Math.min(BLOCK, count - done), packed, from + done);
+            Kernels.of(length())
+                    .narrow(values, at + done, Math.min(BLOCK, count - done), array, (isDirect ? from : 0) + done);
+        }
+        if (!isDirect) {
+            packed.write(from, count, array, 0);
         }
     }
 
+    /** The same for a packed vector. */
+    public void write(int from, int count, float[] values, int at) {
+        packed.write(from, count, values, at);
+    }
+
     public void set(StateVector other) {
-        if (isPacked()) {
-            other.read(0, length(), packed, 0);
-        } else {
+        if (!isPacked()) {
             Vectors.copy(other.doubles(), wide);
+        } else if (packed.hasOwnArray()) {
+            other.read(0, length(), packed.toChange(), 0);
+        } else {
+            float[] values = new float[length()];
+            other.read(0, values.length, values, 0);
+            write(0, values.length, values, 0);
         }
     }
 
@@ -126,8 +193,10 @@ public final class StateVector {
             return Vectors.squaredDistance(doubles(), other.doubles());
         }
         double sum = 0;
-        for (int j = 0; j < packed.length; j++) {
-            double difference = (double) packed[j] - other.packed[j];
+        float[] mine = floatsToRead();
+        float[] theirs = other.floatsToRead();
+        for (int j = 0; j < packed.length(); j++) {
+            double difference = (double) mine[j] - theirs[j];
             sum += difference * difference;
         }
         return sum;

@@ -1,6 +1,5 @@
 package laconic.method;
 
-import laconic.compress.Payload;
 import laconic.math.FloatSource;
 import laconic.math.ParallelPasses;
 import laconic.math.Span;
@@ -46,7 +45,7 @@ public interface Aggregation {
         Messages messages = new Messages(ends, up);
         double[] wide = ends.scratch("residual", up.width());
         return (t, responders, residual, moved) -> {
-            Span span = messages.of(responders).stream().map(Payload::span).reduce(Span.EMPTY, Span::hull);
+            Span span = messages.span(responders);
             ParallelPasses.inBlocks(span, (from, to) -> residual.read(from, to - from, wide, from));
             combined.of(t, responders).addTo(wide, 1);
             ParallelPasses.inBlocks(span, (from, to) -> residual.write(from, to - from, wide, from));
@@ -83,11 +82,17 @@ public interface Aggregation {
             @Override
             public PackedCombiner packedAt(ServerMethod.ServerEnds ends, Stream up) {
                 Messages messages = new Messages(ends, up);
-                float[] sketches = length == 0
-                        ? new float[0]
-                        : ends.packedZeros(length).saveWide().floats();
-                return (t, responders, residual, moved) -> rule.addTo(
-                        messages.of(responders), responders.effectiveWorkers(), sketches, residual.floats(), moved);
+                StateVector sketches = length == 0
+                        ? StateVector.packedZeros(0)
+                        : ends.packedZeros(length).saveWide();
+                return (t, responders, residual, moved) -> sketches.edit(
+                        Span.all(length),
+                        entries -> rule.addTo(
+                                messages.of(responders),
+                                responders.effectiveWorkers(),
+                                entries,
+                                residual.floats(),
+                                moved));
             }
         };
     }

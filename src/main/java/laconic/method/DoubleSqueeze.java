@@ -1,9 +1,11 @@
 package laconic.method;
 
 import laconic.compress.Compressor;
+import laconic.compress.FragmentCompressor;
 import laconic.compress.Unsent;
 import laconic.math.FloatSource;
 import laconic.math.Formula;
+import laconic.math.Span;
 import laconic.math.StateVector;
 import laconic.math.Vectors;
 import laconic.replica.Fold;
@@ -149,10 +151,22 @@ public record DoubleSqueeze(
         StateVector stored = ends.packedZeros(downlink.width());
         Aggregation.PackedCombiner combined = aggregation.packedAt(ends, uplink);
         FloatSource moved = answers.state()::read;
+        Messages messages = new Messages(ends, uplink);
         return (t, responders) -> {
-            combined.addTo(t, responders, stored, moved);
-            Unsent unsent = new Unsent(stored.floats());
-            unsent.subtract(answers.write(t, unsent));
+            Span arrived = messages.span(responders);
+            if (arrived.isEmpty() && stored.isEmpty()) {
+                answers.write(t, (FloatSource) stored::read);
+                return;
+            }
+            Span answered =
+                    ((FragmentCompressor) downlink.compressor()).span().apply(t);
+            stored.edit(arrived.hull(answered), entries -> {
+                if (!arrived.isEmpty()) {
+                    combined.addTo(t, responders, StateVector.of(entries), moved);
+                }
+                Unsent unsent = new Unsent(entries);
+                unsent.subtract(answers.write(t, unsent));
+            });
         };
     }
 }

@@ -55,6 +55,11 @@ public final class Messages {
         return weighted(responders, 1);
     }
 
+    /** A span outside which all responders' messages are zero. */
+    Span span(Responders responders) {
+        return of(responders).stream().map(Payload::span).reduce(Span.EMPTY, Span::hull);
+    }
+
     /** factor · Σ message_i over the responders. */
     Estimate sum(Responders responders, double factor) {
         return weighted(responders, factor * responders.members().length);

@@ -264,9 +264,9 @@ public non-sealed interface ServerMethod extends Method {
             return vector(new double[length]);
         }
 
-        /** Like {@link #zeros}, but may be stored in float32. */
+        /** Like {@link #zeros}, but in float32. The vector may lie on a disk, so the method must {@link StateVector#edit} it. */
         default StateVector packedZeros(int length) {
-            return StateVector.of(zeros(length));
+            throw new UnsupportedOperationException("this server has no vectors in float32");
         }
 
         /**

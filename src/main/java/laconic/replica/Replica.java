@@ -59,6 +59,9 @@ public class Replica implements Reader {
     /** Null unless the increments are kept. */
     private AppliedIncrements applied;
 
+    /** Null unless another replica on this node shares the state. */
+    Twins twins;
+
     /** Runs before the state next changes; null for nothing. */
     private Runnable recall;
 
@@ -84,8 +87,10 @@ public class Replica implements Reader {
         this.retainsBefore = retainsBefore;
         rounds = stream.fold() instanceof Fold.Rounded;
         now = stream.isPacked() ? null : stream.start();
-        state = now == null ? StateVector.packedZeros(stream.width()) : StateVector.of(now);
-        packedDigest = now == null ? new PackedDigest(state.floats()) : null;
+        state = now != null
+                ? StateVector.of(now)
+                : stream.isRange() ? StateVector.empty(stream.width()) : StateVector.packedZeros(stream.width());
+        packedDigest = now == null ? new PackedDigest(state) : null;
     }
 
     @Override
@@ -206,12 +211,15 @@ public class Replica implements Reader {
             }
             if (payload.bits() > 0) { // An empty payload leaves the state as it is, even if the fold replaces.
                 beforeChange();
-                move(payload, touched);
+                move(increment, payload, touched);
             }
             if (applied != null) {
                 applied.add(version, increment);
             }
             version++;
+            if (twins != null) {
+                twins.rejoinIfEqual(this);
+            }
         }
         newest = payload;
         newestIncrement = increment;
@@ -260,11 +268,11 @@ public class Replica implements Reader {
      *
      * @param touched the coordinates that may change; null for all
      */
-    private void move(Payload payload, int[] touched) {
+    private void move(Increment increment, Payload payload, int[] touched) {
         boolean anew = (version + 1) % VERSIONS_PER_RECOUNT == 0;
         Fold fold = stream.fold() instanceof Fold.Rounded rounded ? rounded.add() : stream.fold();
         if (now == null) {
-            movePacked(payload, ((Fold.Add) fold).rate().applyAsDouble(version));
+            movePacked(increment, payload, ((Fold.Add) fold).rate().applyAsDouble(version));
             return;
         }
         if (digestKnown && fold instanceof Fold.Add add) {
@@ -283,8 +291,15 @@ public class Replica implements Reader {
         forgetDigest();
     }
 
-    private void movePacked(Payload payload, double rate) {
+    private void movePacked(Increment increment, Payload payload, double rate) {
         Span span = payload.span();
+        if (span.isEmpty()) {
+            return;
+        }
+        if (twins != null && twins.beforeAdding(this, increment, span)) {
+            takeDigest(twins.server());
+            return;
+        }
         ParallelPasses.Pass add = (from, to) -> payload.addTo(state.floats(), from, rate, from, to);
         if (!payload.hasParts()) {
             double[] sum = state.copy();
@@ -296,6 +311,18 @@ public class Replica implements Reader {
         } else {
             ParallelPasses.inBlocks(span, add);
         }
+    }
+
+    /** @param equal has this packed state */
+    private void takeDigest(Replica equal) {
+        digestKnown = equal.digestKnown;
+        digest = equal.digest;
+        packedDigest.copy(equal.packedDigest);
+    }
+
+    /** Computes no digest. */
+    final boolean isKnownToEqual(Replica other) {
+        return version == other.version && digestKnown && other.digestKnown && digest == other.digest && !suspect;
     }
 
     private void forgetDigest() {
@@ -466,7 +493,12 @@ public class Replica implements Reader {
     public final void copy(Replica other) {
         if (!other.retainsBefore) {
             beforeReplacing();
-            state.set(other.state);
+            if (twins != null && twins == other.twins) {
+                state.share(other.state);
+                takeDigest(other);
+            } else {
+                state.set(other.state);
+            }
             version = other.version;
             return;
         }
@@ -490,6 +522,9 @@ public class Replica implements Reader {
 
     private void beforeReplacing() {
         beforeChange();
+        if (twins != null) {
+            twins.beforeOtherChange();
+        }
         if (applied != null) {
             applied.clear();
         }

@@ -67,10 +67,16 @@ public final class OpenFile implements Chunks.Spool {
     }
 
     void write(long position, byte[] chunk) {
+        for (int at = 0; at < chunk.length; at += BLOCK_BYTES) {
+            write(position + at, ByteBuffer.wrap(chunk, at, Math.min(BLOCK_BYTES, chunk.length - at)));
+        }
+    }
+
+    /** Writes the rest of a buffer. */
+    void write(long position, ByteBuffer bytes) {
         try {
-            for (int at = 0; at < chunk.length; ) {
-                at += channel.write(
-                        ByteBuffer.wrap(chunk, at, Math.min(BLOCK_BYTES, chunk.length - at)), position + at);
+            for (long at = position; bytes.hasRemaining(); ) {
+                at += channel.write(bytes, at);
             }
         } catch (IOException e) {
             throw new UncheckedIOException(noRoom(e));

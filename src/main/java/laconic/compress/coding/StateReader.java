@@ -198,7 +198,9 @@ public final class StateReader {
                 if (count > into.length() - at) {
                     throw new DecodeException("a vector of another length than " + into.length());
                 }
-                bytes.asFloatBuffer().get(into.floats(), at, count);
+                float[] numbers = new float[count];
+                bytes.asFloatBuffer().get(numbers);
+                into.write(at, count, numbers, 0);
                 at += count;
             }
         }

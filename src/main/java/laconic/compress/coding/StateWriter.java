@@ -134,7 +134,9 @@ public final class StateWriter {
             int count = Math.min(BORROWED_NUMBERS, value.length() - from);
             Chunks.Chunk lazy = new Chunks.Chunk(Float.BYTES * count, () -> {
                 ByteBuffer bytes = ByteBuffer.allocate(Float.BYTES * count).order(ByteOrder.LITTLE_ENDIAN);
-                bytes.asFloatBuffer().put(value.floats(), from, count);
+                float[] numbers = new float[count];
+                value.read(from, count, numbers, 0);
+                bytes.asFloatBuffer().put(numbers);
                 return bytes.array();
             });
             blob(borrows ? lazy : Chunks.Chunk.of(lazy.bytes()));

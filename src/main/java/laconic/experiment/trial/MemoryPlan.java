@@ -54,12 +54,17 @@ record MemoryPlan(
     /** The number of a script's processes, and the bytes that each uses before it trains. */
     record Scripts(int count, long bytes) {
         static final Scripts NONE = new Scripts(0, 0);
+
+        /** The bytes of each process that no other shares. */
+        long own() {
+            return Math.max(0, bytes - SHARED_BYTES);
+        }
     }
 
     /** The JVM's overhead: a factor on the vectors, and a fixed amount. */
-    private static final double OVERHEAD = 1.08;
+    static final double OVERHEAD = 1.08;
 
-    private static final long JVM_BYTES = 300_000_000L;
+    static final long JVM_BYTES = 300_000_000L;
 
     /** No JVM of a run is smaller, without its vectors and its libraries. */
     private static final long JVM_BYTES_LEAST = 150_000_000L;
@@ -68,10 +73,10 @@ record MemoryPlan(
     private static final long SHARED_BYTES = 500_000_000L;
 
     /** The heap for the scratch arrays of ranges and the program's own objects. */
-    private static final long SCRATCH_BYTES = 200_000_000L;
+    static final long SCRATCH_BYTES = 200_000_000L;
 
     /** The bytes for each parameter of the split rule's state, with matrices of a few thousand columns. */
-    private static final double SKETCHES = 0.6;
+    static final double SKETCHES = 0.6;
 
     private static final int SAMPLE = 4096;
     private static final int STATE = Double.BYTES;
@@ -254,7 +259,7 @@ record MemoryPlan(
         // With ranges the plan is exact. Otherwise it is an upper bound, which must not refuse a run that fits.
         ToDoubleFunction<Need> certain = need -> ranged ? need.inOneJvm : need.least;
         double each = perParameter(certain, hub, workers) + (packed && workers > 0 ? SKETCHES : 0);
-        long own = Math.max(0, scripts.bytes - SHARED_BYTES);
+        long own = scripts.own();
         long need = (long) (each * dimension) + (ranged && dimension > RangeRules.LARGE ? SCRATCH_BYTES : 0);
         long offHeap = shared * dimension;
         long planned = planned(hub, workers, alone);
@@ -312,7 +317,7 @@ record MemoryPlan(
         return count + (count == 1 ? " worker" : " workers");
     }
 
-    private static String size(long bytes) {
+    static String size(long bytes) {
         return bytes < 1e9 ? Math.round(bytes / 1e6) + " MB" : String.format(Locale.ROOT, "%.1f GB", bytes / 1e9);
     }
 }

@@ -41,6 +41,7 @@ import laconic.node.server.Participation.Deadline;
 import laconic.node.server.RoundPolicy;
 import laconic.node.server.ServerNode;
 import laconic.node.server.WorkerNode;
+import laconic.node.slice.ServerRoom;
 import laconic.node.slice.SliceSetup;
 import laconic.node.slice.SlicedHubNode;
 import laconic.node.slice.SlicedNode;
@@ -51,6 +52,7 @@ import laconic.script.hub.LoopHub;
 import laconic.script.process.LoopSettings;
 import laconic.script.process.ScriptModel;
 import laconic.script.worker.LoopNode;
+import laconic.store.FloatFile;
 import laconic.store.OpenFile;
 
 /** Creates the workers, peers and hub of a {@link Trial}, each with the wrappers that its problem needs. */
@@ -160,7 +162,10 @@ final class NodeBuilder {
         Node node;
         if (slices != null) {
             WorkerDisk disk = trial.host().storage().disks().apply(number);
-            node = new SlicedNode(sliceSetup(), number, data, process, returning, disk);
+            ServerRoom room = script == null
+                    ? ServerRoom.IN_MEMORY
+                    : new ServerRoom(script.processes().memoryUse().served(), FloatFile::new);
+            node = new SlicedNode(sliceSetup(), number, data, process, returning, disk, room);
         } else if (method instanceof ServerMethod server) {
             node = new WorkerNode(server, plan(), number, data, process, returning, new SharedScratch());
         } else {

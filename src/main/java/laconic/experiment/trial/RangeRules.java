@@ -40,7 +40,7 @@ final class RangeRules {
     }
 
     /** A multiple of the usual range, which fills the regions of Java's heap. */
-    private static long defaultRange(long dimension) {
+    static long defaultRange(long dimension) {
         return ScriptSetup.RANGE * Math.ceilDiv(dimension, (long) ScriptSetup.RANGE * ScriptSetup.RANGES_MAX);
     }
 

@@ -69,11 +69,15 @@ final class TrialNotes {
             notes.add("mode." + mode);
         }
         script.ifPresent(it -> notes.add("script = " + it.processes().describeResources()));
-        if (RangeRules.applies(experiment, problem.dimension())) {
+        if (RangeRules.applies(experiment, problem.size())) {
             notes.add("range = " + experiment.range() + " (the model is compressed in pieces of so many parameters)");
         }
-        Optional.ofNullable(RangeRules.note(experiment, problem.dimension())).ifPresent(notes::add);
-        workload.memory().ifPresent(it -> notes.add("memory = " + (isAlone ? it.inOneJvm() : it.onCluster())));
+        Optional.ofNullable(RangeRules.note(experiment, problem.size())).ifPresent(notes::add);
+        workload.memory()
+                .map(it -> SliceMemory.of(experiment, method, workload)
+                        .map(SliceMemory::text)
+                        .orElseGet(() -> isAlone ? it.inOneJvm() : it.onCluster()))
+                .ifPresent(need -> notes.add("memory = " + need));
         IntSummaryStatistics rows = IntStream.range(0, problem.n())
                 .map(i -> problem.local(i).rows())
                 .summaryStatistics();
@@ -149,7 +153,7 @@ final class TrialNotes {
         List<Stream> streams =
                 method instanceof ServerMethod server ? server.streams() : List.of(((GossipMethod) method).stream());
         if (streams.stream().anyMatch(TrialNotes::sendsAll)) {
-            warnings.add("A compressor picks all " + problem.dimension()
+            warnings.add("A compressor picks all " + problem.size()
                     + " coordinates, so nothing is compressed: its k or ratio is too large.");
         }
         return warnings;

@@ -233,7 +233,7 @@ public final class ServerStreams implements ServerMethod.ServerEnds {
 
     @Override
     public StateVector packedZeros(int length) {
-        vectors.add(StateVector.packedZeros(length));
+        vectors.add(streams.getFirst().isRange() ? StateVector.empty(length) : StateVector.packedZeros(length));
         return vectors.getLast();
     }
 

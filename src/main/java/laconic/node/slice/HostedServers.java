@@ -3,18 +3,24 @@ package laconic.node.slice;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import laconic.compress.coding.Ring;
+import laconic.math.FloatStore;
+import laconic.math.StateVector;
 import laconic.node.Report;
 import laconic.node.SliceMessage;
 import laconic.node.event.RunEvent;
 import laconic.node.server.ServerNode;
 import laconic.replica.Outlet;
 import laconic.replica.Replica;
+import laconic.replica.SpareArrays;
+import laconic.replica.Twins;
 
 /** The slice servers of one {@link SlicedNode}. It starts a server when its slice comes here, and hands over the residual when the slice leaves. */
 final class HostedServers {
@@ -30,12 +36,23 @@ final class HostedServers {
     /** The unfinished handover of each slice that has left this node. */
     private final SortedMap<Integer, ResidualHandover> handovers = new TreeMap<>();
 
+    private final ServerRoom room;
+    private final SpareArrays spares;
+
+    /** By slice. A slice that comes back uses its store again. */
+    private final Map<Integer, FloatStore> stores = new HashMap<>();
+
+    /** The slices whose present servers use their stores. */
+    private final BitSet onDisk = new BitSet();
+
     /** @param workers the node's, by slice */
-    HostedServers(SlicedNode owner, SliceSetup setup, List<SliceWorker> workers, Ring answers) {
+    HostedServers(SlicedNode owner, SliceSetup setup, List<SliceWorker> workers, Ring answers, ServerRoom room) {
         this.owner = owner;
         this.setup = setup;
         this.workers = workers;
         this.answers = answers;
+        this.room = room;
+        spares = new SpareArrays(setup.slices().count());
     }
 
     /** In the order of their slices. */
@@ -72,12 +89,35 @@ final class HostedServers {
         SliceServer server =
                 new SliceServer(owner, setup, slice, owner.host(slice).term());
         List<Replica> replicas = workers.get(slice).node.replicas();
-        for (int s = 0; s < replicas.size() && answers != null; s++) {
+        for (int s = 0; s < replicas.size(); s++) {
             if (server.node.shared(s, owner.self) instanceof Outlet outlet) {
-                outlet.replayFrom(replicas.get(s).keepIncrements(answers));
+                if (setup.fetchesInPlace()) {
+                    Twins.join(outlet, replicas.get(s), spares);
+                }
+                if (answers != null) {
+                    outlet.replayFrom(replicas.get(s).keepIncrements(answers));
+                }
             }
         }
+        placeVectors(slice, server.node);
         return server;
+    }
+
+    /** Moves a new server's vectors to the disk if the memory has no room for a further slice. */
+    private void placeVectors(int slice, ServerNode server) {
+        long inMemory = servers.keySet().stream()
+                .filter(s -> !onDisk.get(s))
+                .mapToLong(setup.slices()::width)
+                .sum();
+        onDisk.set(slice, inMemory + setup.slices().width(slice) > room.inMemory());
+        if (onDisk.get(slice)) {
+            FloatStore store = stores.computeIfAbsent(slice, _ -> room.disk().get());
+            long position = 0;
+            for (StateVector vector : server.vectors()) {
+                vector.storeIn(store, position);
+                position += vector.length();
+            }
+        }
     }
 
     void startAll() {
@@ -92,6 +132,7 @@ final class HostedServers {
     /** Drops the server of a slice that has a new host. After a planned move, that server's residual follows the slice. */
     void onMoved(int slice, SliceMessage.Assignment before) {
         SliceServer previous = servers.remove(slice);
+        workers.get(slice).node.replicas().forEach(Twins::part);
         handovers.remove(slice);
         if (previous != null
                 && before.frozen().get(slice)

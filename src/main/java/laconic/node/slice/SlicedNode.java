@@ -90,12 +90,17 @@ public final class SlicedNode implements Node {
     /** Whether the host will wake this node when the gradient's future completes. */
     private boolean awaitsGradient;
 
+    /** A node whose servers have all their vectors in memory. */
+    public SlicedNode(SliceSetup setup, int self, Gradients data, long process, boolean returning, WorkerDisk disk) {
+        this(setup, self, data, process, returning, disk, ServerRoom.IN_MEMORY);
+    }
+
     /**
      * @param self the worker's number
      * @param process a number that is higher than those of this worker's earlier processes
      * @param returning whether the run has begun without this process
      */
-    public SlicedNode(SliceSetup setup, int self, Gradients data, long process, boolean returning, WorkerDisk disk) {
+    public SlicedNode(SliceSetup setup, int self, Gradients data, long process, boolean returning, WorkerDisk disk, ServerRoom room) {
         this.setup = setup;
         this.self = self;
         this.data = data;
@@ -132,7 +137,7 @@ public final class SlicedNode implements Node {
                         .toList()
                 : workers;
         timers = new SliceTimers(slices.count());
-        servers = new HostedServers(this, setup, workers, answers);
+        servers = new HostedServers(this, setup, workers, answers, room);
         servers.create(IntStream.range(0, slices.count()).filter(s -> !returning && slices.host(s) == self));
     }
 

@@ -32,6 +32,7 @@ import laconic.script.vector.PayloadSum;
 import laconic.script.vector.Precision;
 import laconic.script.vector.ScratchBlock;
 import laconic.script.vector.Window;
+import laconic.store.TemporaryFolder;
 
 /**
  * The vector through which a training loop reports to its worker, and gets the server's answer. {@code exchange.py} is the
@@ -80,6 +81,7 @@ public final class LoopVector {
     private Window window;
     private BitsFile bits;
     private boolean sendsBits;
+    private boolean isInMemory = true;
 
     /** Whether the loop's model continues from the worker's last step. If not, the loop loads the whole model. */
     private boolean valid;
@@ -103,9 +105,18 @@ public final class LoopVector {
         return this;
     }
 
+    /** Whether the window may take shared memory. Else it is a file on the disk. */
+    LoopVector inMemory(boolean whether) {
+        isInMemory = whether;
+        return this;
+    }
+
     /** The first call creates the window's file. */
     private synchronized Window window() throws IOException {
-        window = window == null ? new Window(besideProcess, dimension, precision) : window;
+        if (window == null) {
+            Path folder = besideProcess != null || isInMemory ? besideProcess : TemporaryFolder.onDisk();
+            window = new Window(folder, dimension, precision);
+        }
         return window;
     }
 

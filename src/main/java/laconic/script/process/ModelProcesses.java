@@ -49,6 +49,7 @@ public final class ModelProcesses implements AutoCloseable {
     private final Map<Integer, LoopVector> vectors = new HashMap<>();
     private final Map<Integer, CompletableFuture<Void>> firstSteps = new ConcurrentHashMap<>();
     private volatile RoundSettings automatic;
+    private volatile MemoryUse memoryUse = MemoryUse.ALL;
     private volatile String machineName;
     private volatile Optional<ResultCopy> resultCopy = Optional.empty();
     private volatile IntFunction<Optional<CheckpointFolders>> checkpointFolders = worker -> Optional.empty();
@@ -99,6 +100,15 @@ public final class ModelProcesses implements AutoCloseable {
     /** Gives the run its automatic settings; null for none. Call it before any request. */
     public void setAutomatic(RoundSettings settings) {
         automatic = settings;
+    }
+
+    /** Call it before any node is made. */
+    public void setMemoryUse(MemoryUse planned) {
+        memoryUse = planned;
+    }
+
+    public MemoryUse memoryUse() {
+        return memoryUse;
     }
 
     /** Names this machine in the run's messages. Call it before any request. */
@@ -173,7 +183,8 @@ public final class ModelProcesses implements AutoCloseable {
                 worker,
                 absent -> new LoopVector(
                                 dimension, model.precision(), plan, plan.fragments(dimension, automatic), folder)
-                        .sendingBits(model.isOnCuda()));
+                        .sendingBits(model.isOnCuda())
+                        .inMemory(memoryUse.hasWindows()));
     }
 
     /** As {@link ModelProcess#ask}, on the worker's process. */

@@ -21,6 +21,11 @@ class MemoryPlanTest {
     private static final MemoryPlan PLAN = new MemoryPlan(
             100_000_000, 0, 8, true, new MemoryPlan.Need(10, 10, 10), new MemoryPlan.Need(20, 20, 20), 0, false);
 
+    private static final String AUTOMATIC = """
+            local { steps = auto, delay = auto }, fragments = auto, range = 2096000
+            slice-shares = [1, 0], problem.loop = true, precision.model = float32, evaluate.send-model = false
+            """;
+
     private static Trial trial(String size, String more) {
         String text = "workers = 2, local.steps = 4, problem { type = process, script = a.py, layers = [\"w " + size
                 + "\"] }\n" + more;
@@ -48,6 +53,23 @@ class MemoryPlanTest {
                 .contains(
                         "memory = about 3.4 GB for a worker that serves the widest slice, and 1.6 GB for one that serves none,"
                                 + " besides the script");
+    }
+
+    /** The model takes 4 bytes a parameter, and the server 4.6 more. Then 8 %, and 0.3 GB for Java. */
+    @Test
+    void sevenBillionParametersGetLongerRanges() {
+        Trial trial = trial("2000000x3500", AUTOMATIC);
+
+        assertThat(trial.dimension()).isEqualTo(7_000_000_000L);
+        assertThat(trial.notes())
+                .anyMatch(note -> note.startsWith("memory = about 30.5 GB on each machine besides the script, and 34.8 GB more"));
+        assertThat(RangeRules.defaultRange(7_000_000_000L)).isEqualTo(2_096_000);
+    }
+
+    @Test
+    void aMethodWithoutRangesNamesItsLimit() {
+        assertThatThrownBy(() -> trial("1000000x2300", "evaluate.send-model = false, method.type = d-psgd"))
+                .hasMessageStartingWith("the model has 2300000000 parameters, but d-psgd holds it in one array");
     }
 
     @Test

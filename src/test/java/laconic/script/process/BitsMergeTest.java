@@ -203,7 +203,7 @@ class BitsMergeTest {
     private static int entriesAsFloats(Merge merge) {
         return ((List<?>) REQUESTS.get(merge + " bits").get("changed"))
                 .stream()
-                        .mapToLong(each -> ((long[]) each)[1] - ((long[]) each)[0])
+                        .mapToInt(each -> (int) (((long[]) each)[1] - ((long[]) each)[0]))
                         .sum();
     }
 

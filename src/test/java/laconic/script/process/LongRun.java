@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import laconic.compress.BlockSigns;
@@ -23,6 +24,7 @@ import laconic.compress.Tiling;
 import laconic.compress.Wire;
 import laconic.experiment.Experiment;
 import laconic.math.FloatProductKernels;
+import laconic.math.FloatStore;
 import laconic.math.ModelLayer;
 import laconic.math.ModelSpan;
 import laconic.math.Ranges;
@@ -58,6 +60,7 @@ import laconic.node.evaluation.RemoteEvaluation;
 import laconic.node.evaluation.Schedule;
 import laconic.node.gossip.LoopCoordinatorNode;
 import laconic.node.gossip.LoopPeerNode;
+import laconic.node.slice.ServerRoom;
 import laconic.node.slice.SliceLayout;
 import laconic.node.slice.SliceSetup;
 import laconic.node.slice.SlicedHubNode;
@@ -114,6 +117,8 @@ final class LongRun {
     private final Thread ofNodes = Thread.currentThread();
     private final List<Long> digests = new ArrayList<>();
 
+    private ServerRoom room = ServerRoom.IN_MEMORY;
+
     LongRun(Kind kind, Path directory) {
         this.kind = kind;
         this.directory = directory;
@@ -125,6 +130,12 @@ final class LongRun {
         int count = isAutomatic() ? LocalStepPlan.AUTO : 1;
         steps = new LocalStepPlan(count, 1, true, FRAGMENTS, layout, ServerRule.SPLIT, Senders.ALL);
         fragments = steps.fragments(DIMENSION, null);
+    }
+
+    /** Only the first of the server's two slices is in memory. */
+    LongRun halfOnDisk(Supplier<FloatStore> disk) {
+        room = new ServerRoom(DIMENSION / 2 + 1, disk);
+        return this;
     }
 
     private static List<ModelLayer> layers() {
@@ -193,7 +204,7 @@ final class LongRun {
     private Node worker(Loop loop, long process) {
         return gossips()
                 ? new LoopPeerNode(choco(), plan, graph(), loop.worker, loop, Epoch.FIRST)
-                : new SlicedNode(setup(), loop.worker, loop, process, false, WorkerDisk.NONE);
+                : new SlicedNode(setup(), loop.worker, loop, process, false, WorkerDisk.NONE, room);
     }
 
     private static Mixing graph() {

@@ -1,0 +1,17 @@
+package laconic.node.slice;
+
+import java.util.function.Supplier;
+import laconic.math.FloatStore;
+
+/**
+ * Says where a node's servers keep their residuals and sketches.
+ *
+ * @param inMemory the most coordinates of slices that have these vectors on the heap
+ * @param disk makes a store for one further slice
+ */
+public record ServerRoom(long inMemory, Supplier<FloatStore> disk) {
+
+    public static final ServerRoom IN_MEMORY = new ServerRoom(Long.MAX_VALUE, () -> {
+        throw new IllegalStateException("all slices fit in memory");
+    });
+}
