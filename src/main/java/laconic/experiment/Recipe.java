@@ -13,6 +13,7 @@ import laconic.compress.LowRankSigns;
 import laconic.compress.Wire;
 import laconic.math.ModelLayer;
 import laconic.math.Span;
+import laconic.math.StartVector;
 import laconic.method.FragmentChoco;
 import laconic.method.Optimiser;
 import laconic.method.StepSize;
@@ -107,7 +108,7 @@ public final class Recipe {
     /** Like {@link #x0} without a copy; read only. A script's model starts at zero, and a copy for each range would take seconds. */
     double[] sharedX0() {
         return problem.type().equals(ProcessProblem.NAME)
-                ? zeros.computeIfAbsent(problem.dimension(), double[]::new)
+                ? zeros.computeIfAbsent(problem.dimension(), StartVector::constantZeros)
                 : x0();
     }
 

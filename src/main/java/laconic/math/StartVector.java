@@ -1,9 +1,16 @@
 package laconic.math;
 
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.Set;
+import java.util.WeakHashMap;
 
 /** An immutable initial vector, such as a run's initial model; all zeros take no memory. */
 public final class StartVector {
+
+    /** An array equals only itself. */
+    private static final Set<double[]> CONSTANT_ZEROS =
+            Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
 
     private final long length;
     /** Null for zeros. */
@@ -12,13 +19,20 @@ public final class StartVector {
     /** @param entries the vector's entries, which are copied */
     public StartVector(double[] entries) {
         length = entries.length;
-        this.entries = isZero(entries) ? null : entries.clone();
+        this.entries = CONSTANT_ZEROS.contains(entries) || isZero(entries) ? null : entries.clone();
     }
 
     /** A vector of {@code length} zeros. */
     public StartVector(long length) {
         this.length = length;
         entries = null;
+    }
+
+    /** Zeros that nobody may change. Thousands of ranges can start from this array, and none reads it. */
+    public static double[] constantZeros(int length) {
+        double[] zeros = new double[length];
+        CONSTANT_ZEROS.add(zeros);
+        return zeros;
     }
 
     /** Whether all bits are zero. */

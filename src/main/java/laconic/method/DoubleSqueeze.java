@@ -158,8 +158,7 @@ public record DoubleSqueeze(
                 answers.write(t, (FloatSource) stored::read);
                 return;
             }
-            Span answered =
-                    ((FragmentCompressor) downlink.compressor()).span().apply(t);
+            Span answered = ((FragmentCompressor) downlink.compressor()).span().apply(t);
             stored.edit(arrived.hull(answered), entries -> {
                 if (!arrived.isEmpty()) {
                     combined.addTo(t, responders, StateVector.of(entries), moved);

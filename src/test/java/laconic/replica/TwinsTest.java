@@ -53,7 +53,8 @@ class TwinsTest {
 
         void answer(long round, SplittableRandom random) throws DecodeException {
             double[] change = random.doubles(LENGTH, -1, 1).toArray();
-            Increment increment = new Increment(round, server.write(round, change).bytes());
+            Increment increment =
+                    new Increment(round, server.write(round, change).bytes());
             remote.fold(increment, remote.decode(increment));
             held.add(increment);
             states.add(remote.now());

@@ -321,10 +321,12 @@ public final class Trial implements NodeFactory {
                 .map(script -> new MemoryPlan.Scripts(
                         script.processes().count(workers), script.description().memory()))
                 .orElse(MemoryPlan.Scripts.NONE);
-        Optional<SliceMemory> sliced = SliceMemory.of(experiment, method(), workload).filter(_ -> scripts.count() > 0);
+        Optional<SliceMemory> sliced =
+                SliceMemory.of(experiment, method(), workload).filter(_ -> scripts.count() > 0);
         if (sliced.isPresent()) {
             ScriptModel script = script().orElseThrow();
-            long ofScripts = scripts.count() * Math.max(scripts.own(), script.description().leastMemory());
+            long ofScripts = scripts.count()
+                    * Math.max(scripts.own(), script.description().leastMemory());
             long heap = Runtime.getRuntime().maxMemory();
             script.processes().setMemoryUse(sliced.get().plan(workers, ofScripts, heap, MachineResources.MEMORY));
             MachineResources.keepHeapSteady();

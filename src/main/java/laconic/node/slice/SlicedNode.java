@@ -100,7 +100,14 @@ public final class SlicedNode implements Node {
      * @param process a number that is higher than those of this worker's earlier processes
      * @param returning whether the run has begun without this process
      */
-    public SlicedNode(SliceSetup setup, int self, Gradients data, long process, boolean returning, WorkerDisk disk, ServerRoom room) {
+    public SlicedNode(
+            SliceSetup setup,
+            int self,
+            Gradients data,
+            long process,
+            boolean returning,
+            WorkerDisk disk,
+            ServerRoom room) {
         this.setup = setup;
         this.self = self;
         this.data = data;

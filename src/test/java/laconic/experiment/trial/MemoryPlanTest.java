@@ -62,7 +62,8 @@ class MemoryPlanTest {
 
         assertThat(trial.dimension()).isEqualTo(7_000_000_000L);
         assertThat(trial.notes())
-                .anyMatch(note -> note.startsWith("memory = about 30.5 GB on each machine besides the script, and 34.8 GB more"));
+                .anyMatch(note ->
+                        note.startsWith("memory = about 30.5 GB on each machine besides the script, and 34.8 GB more"));
         assertThat(RangeRules.defaultRange(7_000_000_000L)).isEqualTo(2_096_000);
     }
 

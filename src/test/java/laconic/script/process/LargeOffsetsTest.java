@@ -78,7 +78,8 @@ class LargeOffsetsTest {
         float[] own = new float[FRAGMENT];
         Arrays.fill(own, 0.5f);
         own[(int) (coordinate - from)] = -0.5f;
-        try (SharedMemory window = new SharedMemory(Path.of((String) request.get("vector")), DIMENSION, Precision.FLOAT32)) {
+        try (SharedMemory window =
+                new SharedMemory(Path.of((String) request.get("vector")), DIMENSION, Precision.FLOAT32)) {
             window.put(0, own, 0, FRAGMENT);
             Oracle.Gradient gradient = Oracle.Gradient.of(
                     (first, into) -> vector.displacement(x, first, into),
