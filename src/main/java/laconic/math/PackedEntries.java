@@ -1,9 +1,8 @@
 package laconic.math;
 
+import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /**
@@ -15,14 +14,13 @@ import java.util.function.Consumer;
 final class PackedEntries {
 
     /** Arrays for {@link #edit}. There are no more than threads. */
-    private static final Queue<float[]> SCRATCH = new ConcurrentLinkedQueue<>();
+    private static final Queue<float[]> SCRATCH = new ArrayDeque<>();
 
     /** As long as the longest empty vector. */
     private static float[] zeros = {};
 
     private final int length;
     private volatile float[] array;
-    private final AtomicInteger readers = new AtomicInteger();
     private volatile boolean isShared;
     private volatile boolean isEmpty;
 
@@ -30,6 +28,9 @@ final class PackedEntries {
     private FloatStore store;
 
     private long position;
+
+    /** The threads that are reading the array. */
+    private int readers;
 
     PackedEntries(float[] own) {
         length = own.length;
@@ -109,13 +110,13 @@ final class PackedEntries {
     }
 
     /** Returns the former array; null if that is the array of zeros, or if another thread is reading it. */
-    float[] share(PackedEntries other) {
+    synchronized float[] share(PackedEntries other) {
         float[] former = isEmpty ? null : toRead();
         other.isShared = true;
         isShared = true;
         array = other.toRead();
         isEmpty = other.isEmpty;
-        return readers.get() == 0 ? former : null;
+        return readers == 0 ? former : null;
     }
 
     boolean shares(PackedEntries other) {
@@ -134,12 +135,16 @@ final class PackedEntries {
             reading.of(copy, 0);
             return;
         }
-        readers.incrementAndGet();
+        countReaders(1);
         try {
             reading.of(array, from);
         } finally {
-            readers.decrementAndGet();
+            countReaders(-1);
         }
+    }
+
+    private synchronized void countReaders(int more) {
+        readers += more;
     }
 
     void read(int from, int count, float[] into, int at) {
@@ -173,11 +178,19 @@ final class PackedEntries {
             change.accept(toChange());
             return;
         }
-        float[] scratch = SCRATCH.poll();
-        scratch = scratch == null || scratch.length < length ? new float[length] : scratch;
+        float[] scratch = takeScratch(length);
         read(span.from(), span.length(), scratch, span.from());
         change.accept(scratch);
         write(span.from(), span.length(), scratch, span.from());
+        returnScratch(scratch);
+    }
+
+    private static synchronized float[] takeScratch(int length) {
+        float[] scratch = SCRATCH.poll();
+        return scratch == null || scratch.length < length ? new float[length] : scratch;
+    }
+
+    private static synchronized void returnScratch(float[] scratch) {
         SCRATCH.add(scratch);
     }
 }
