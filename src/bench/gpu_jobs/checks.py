@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import json
-import math
 import os
 import signal
 from collections.abc import Callable
@@ -12,10 +11,9 @@ from typing import NamedTuple
 
 import torch
 from rig.paths import ROOT
-from safetensors.torch import load_file
 
-from gpu_jobs import corpus, sizes
-from gpu_jobs.jobs import Job
+from gpu_jobs import corpus, results, sizes
+from gpu_jobs.jobs import STOPPED, Job
 from gpu_jobs.part import Part
 from gpu_jobs.scripts import record
 from gpu_jobs.table import Table, require
@@ -28,9 +26,6 @@ JOB_SECONDS = 240
 CORES_PER_JOB = 3
 LEAST_GAIN = 0.75
 """A job's loss must fall by this share of the fall of the script alone, with equally many steps in all."""
-
-STOPPED = 130, 3
-"""The exit codes of the first machine and of the others, after `laconic stop`."""
 
 
 def _await_training(job: Job) -> None:
@@ -147,25 +142,20 @@ class Checks:
             job.start_by_token(check.first, ["--processes-per-worker", "2"] if is_group else [])
             check.disturb(job)
             job.await_end()
-            results, summary = [job.result(number) for number in range(check.machines)], job.summary()
+            ends, summary = [job.result(number) for number in range(check.machines)], job.summary()
             steps = [len(job.steps(number)) for number in range(check.machines)]
-            cells["by token"] = f"{results[0].loss:.3f}"
+            cells["by token"] = f"{ends[0].loss:.3f}"
             cells["steps by machine"] = " + ".join(map(str, steps))
             cells["warnings"] = str(len(summary.get("warnings", [])))
             cells["first loss"] = f"{alone.result().first_loss:.3f}"
             cells["script alone"] = f"{alone.result().loss:.3f}"
             require(all(steps), "a machine has taken no step")
             require(summary["steps_trained"] == self._steps, f"{summary['steps_trained']} steps have reached the model")
-            _compare(results, load_file(job.run_directory() / "model.safetensors"), alone.result())
+            results.require_equal(ends, job.folders[:1])
+            _compare(ends[0], alone.result())
 
 
-def _compare(results: list[record.Result], saved: dict[str, torch.Tensor], alone: record.Result) -> None:
-    first = results[0]
-    require(all(each.device == record.DEVICE for each in results), f"a machine has not trained on {record.DEVICE}")
-    require(all(each.sums == first.sums for each in results), "the machines end with different models")
-    for name, total in first.sums.items():
-        is_saved = name in saved and math.isclose(record.sum_of(saved[name]), total, rel_tol=1e-9)
-        require(is_saved, f"model.safetensors does not have the scripts' {name}")
+def _compare(first: record.Result, alone: record.Result) -> None:
     require(alone.loss < alone.first_loss, "the script alone has learnt nothing")
     gain = (alone.first_loss - first.loss) / (alone.first_loss - alone.loss)
     require(gain >= LEAST_GAIN, f"the loss has fallen only {gain:.0%} as far as that of the script alone")

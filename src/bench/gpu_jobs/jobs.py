@@ -28,6 +28,9 @@ POLL_SECONDS = 0.1
 TINY_PATIENCE = 5
 """How many times longer a rehearsal's job may take, on a small and busy computer."""
 
+STOPPED = 130, 3
+"""The exit codes of the first machine and of the others, after `laconic stop`."""
+
 
 def limited_links(workers: range, mbit: int) -> list[str]:
     """The first machine's options that give these workers' machines this rate in each direction."""
@@ -38,13 +41,15 @@ def limited_links(workers: range, mbit: int) -> list[str]:
 class Job:
     """Some machines with one script. Leaving its block kills what still runs."""
 
-    def __init__(self, part: Part, name: str, machines: int, script: Sequence[str], seconds: float) -> None:
-        """script: a file of `scripts`, and its arguments. seconds: the job's time limit."""
-        self._part, self._script = part, script
+    def __init__(
+        self, part: Part, name: str, machines: int, script: Sequence[str], seconds: float, keeps_state: bool = True
+    ) -> None:
+        """script: a file of `scripts` or a whole path, and its arguments. seconds: the job's time limit."""
+        self._part, self._script = part, [*map(os.path.basename, script[:1]), *script[1:]]
         self._until = time.monotonic() + seconds * (TINY_PATIENCE if part.is_tiny else 1)
         self.folder = part.folder / name
         self.folder.mkdir()
-        self._user = User(self.folder)
+        self._user = User(self.folder, keeps_state)
         self.folders = [self._user.folder(f"machine-{number}") for number in range(machines)]
         for folder in self.folders:
             shutil.copy(SCRIPTS / script[0], folder)
@@ -118,6 +123,11 @@ class Job:
             return False
 
         self._wait(what, has_come_in_time)
+
+    def await_steps(self) -> None:
+        """Waits until each machine has taken a further step."""
+        before = {number: len(self.steps(number)) for number in self.commands}
+        self.wait("all machines' steps", lambda: all(len(self.steps(k)) > count for k, count in before.items()))
 
     def await_end(self, codes: Sequence[int] = (0,)) -> None:
         """Each machine must end with one of these exit codes."""

@@ -4,7 +4,8 @@
   speed   GPTs of 124 million and of one billion parameters, on links of 100 Mbit/s and 1 Gbit/s
   worth   four machines beside one machine, all-reduce and DiLoCo
   ways    a loop, both trainers, bfloat16, LoRA, a group, own data and a ring, with stand-ins that need no GPU
-  pack    writes these four parts, Laconic and a Java runtime, for a machine without a network or Java
+  large   the largest GPT that fits twice, with over 2^31 parameters; it loses a machine, and gets it back
+  pack    writes these five parts, Laconic and a Java runtime, for a machine without a network or Java
 
 Without a part it runs the first four. Each ends within nine minutes on one large GPU, goes on after a failure, prints
 one table, and leaves its logs in OUT/PART.tar.gz. The exit code is 1 if a row has failed.
@@ -13,6 +14,7 @@ one table, and leaves its logs in OUT/PART.tar.gz. The exit code is 1 if a row h
 from __future__ import annotations
 
 import argparse
+import math
 import os
 import shutil
 import signal
@@ -28,7 +30,8 @@ from rig.paths import LACONIC, ROOT
 
 from gpu_jobs.part import Part
 
-PARTS = "checks", "speed", "worth", "ways"
+USUAL_PARTS = "checks", "speed", "worth", "ways"
+PARTS = *USUAL_PARTS, "large"
 PACKAGES = "numpy", "torch", "safetensors", "tokenizers"
 LOGS = "output-*", "*.txt", "*.json", "*.csv", "*.conf", "*.log"
 NAME = os.environ.get("GPU_COMMAND", ".ci/gpu")
@@ -45,6 +48,7 @@ def parse() -> argparse.Namespace:
     parser.add_argument("parts", nargs="*", metavar="PART")
     parser.add_argument("--tiny", action="store_true", help="rehearses on the CPU, with tiny models")
     parser.add_argument("--only", metavar="ROWS", help="of checks, speed or ways, such as autocast,ring")
+    parser.add_argument("--billions", type=float, help="of parameters, for large (default: as many as fit)")
     parser.add_argument("--out", type=Path, default=ROOT / "target/gpu", help="(default: target/gpu, or beside a pack)")
     args = parser.parse_args()
     if unknown := set(args.parts) - {*PARTS, "pack"}:
@@ -53,6 +57,8 @@ def parse() -> argparse.Namespace:
         refuse("pack takes only --out")
     if args.only and args.parts not in (["checks"], ["speed"], ["ways"]):
         refuse("--only needs one part: checks, speed or ways")
+    if args.billions is not None and (args.parts != ["large"] or args.tiny or not 0 < args.billions < math.inf):
+        refuse("--billions needs a number above 0, and the part large without --tiny")
     try:
         args.out.mkdir(parents=True, exist_ok=True)
     except OSError as error:
@@ -80,13 +86,13 @@ def chosen_rows(part: str, only: str | None) -> list[str]:
     return [row for row in rows if not only or row in only.split(",")]
 
 
-def run(name: str, rows: list[str], is_tiny: bool, machine: str, out: Path) -> bool:
+def run(name: str, rows: list[str], machine: str, args: argparse.Namespace) -> bool:
     """Returns whether all rows have passed."""
     print(f"{name} begins on {machine}", flush=True)
     folder = Path(tempfile.mkdtemp(prefix=f"laconic-{name}-"))
-    archive = out / f"{name}.tar.gz"
+    archive = args.out / f"{name}.tar.gz"
     try:
-        part = Part(folder, is_tiny)
+        part = Part(folder, args.tiny, args.billions or 0)
         table = import_module(f"gpu_jobs.{name}").run(part, rows)
         text = f"{name} on {machine}, in {part.seconds():.0f} s\n\n{table}\n"
         (folder / "table.txt").write_text(text)
@@ -114,11 +120,11 @@ def main() -> None:
         os.environ.update(CUDA_VISIBLE_DEVICES="", OMP_NUM_THREADS="1")
     os.environ.setdefault("LACONIC_PYTHON", sys.executable)
     machine = describe_machine(args.tiny)
-    parts = {part: chosen_rows(part, args.only) for part in args.parts or PARTS}
+    parts = {part: chosen_rows(part, args.only) for part in args.parts or USUAL_PARTS}
     launcher.build(LACONIC)
     signal.signal(signal.SIGTERM, signal.default_int_handler)
     try:
-        passed = [run(part, rows, args.tiny, machine, args.out) for part, rows in parts.items()]
+        passed = [run(part, rows, machine, args) for part, rows in parts.items()]
     except KeyboardInterrupt:
         sys.exit(130)
     sys.exit(0 if all(passed) else 1)

@@ -13,10 +13,11 @@ TINY_SECONDS = 3600
 
 
 class Part:
-    def __init__(self, folder: Path, is_tiny: bool) -> None:
-        self.folder, self.is_tiny = folder, is_tiny
+    def __init__(self, folder: Path, is_tiny: bool, billions: float = 0, limit: float = GPU_SECONDS) -> None:
+        """billions: the parameters of the part `large`; 0 for as many as fit. limit: in seconds."""
+        self.folder, self.is_tiny, self.billions = folder, is_tiny, billions
         self._began = time.monotonic()
-        self._limit = TINY_SECONDS if is_tiny else GPU_SECONDS
+        self._limit = TINY_SECONDS if is_tiny else limit
 
     def seconds(self) -> float:
         return time.monotonic() - self._began

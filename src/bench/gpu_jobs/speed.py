@@ -6,12 +6,8 @@ whole model, takes tiny batches, and mostly sleeps. The rows "alone" have the sa
 
 from __future__ import annotations
 
-import re
-import shutil
 import time
 from collections.abc import Sequence
-from contextlib import suppress
-from pathlib import Path
 from statistics import fmean, median
 from typing import NamedTuple
 
@@ -20,10 +16,10 @@ from gpu_jobs.jobs import Job, limited_links
 from gpu_jobs.part import Part
 from gpu_jobs.scripts import record
 from gpu_jobs.table import Table, require
+from gpu_jobs.watch import Peaks
 
 WARM_UP_STEPS = 5
 ALONE_SECONDS = 6
-SAMPLE_SECONDS = 0.5
 
 WITHOUT_LAST_STATE = "--set", "keep.state=false"
 """That state takes 12 bytes a parameter on each machine. Without it the large GPT fits a disk of 64 GB."""
@@ -56,34 +52,6 @@ TINY = Model(sizes.TINY, 0.05, 0.1, 15, 120)
 MBITS = {"100Mbit": 100, "1Gbit": 1000}
 ROWS = [f"{model}-{link}" for model in MODELS for link in MBITS]
 COLUMNS = ["tokens/s", "of alone", "sync interval", "link's use", "GPU GB", "host GB", "disk GB", "before s", "after s"]
-
-
-class Peaks:
-    """Samples each machine's resident memory, its JVM, and what all machines have put on the disk."""
-
-    def __init__(self, job: Job) -> None:
-        self._job, self._sampled = job, 0.0
-        self._used_before = shutil.disk_usage(job.folder).used
-        self.memory, self.jvm_memory, self.disk = [0] * len(job.folders), [0] * len(job.folders), 0
-        self.jvm_seconds = [0.0] * len(job.folders)
-
-    def sample(self) -> None:
-        if time.monotonic() < self._sampled + SAMPLE_SECONDS:
-            return
-        self._sampled = time.monotonic()
-        self.disk = max(self.disk, shutil.disk_usage(self._job.folder).used - self._used_before)
-        for number, command in self._job.commands.items():
-            self.memory[number] = max(self.memory[number], sum(map(_own_bytes, command.family())))
-            self.jvm_memory[number] = max(self.jvm_memory[number], _own_bytes(command.process.pid, "Anon"))
-            self.jvm_seconds[number] = max(self.jvm_seconds[number], command.processor_seconds())
-
-
-def _own_bytes(pid: int, kinds: str = "Anon|Shmem") -> int:
-    """A process's resident memory, without the files that it has mapped."""
-    with suppress(OSError):
-        status = Path(f"/proc/{pid}/status").read_text()
-        return 1024 * sum(map(int, re.findall(rf"Rss(?:{kinds}):\s+(\d+)", status)))
-    return 0
 
 
 def _step_seconds(times: list[float]) -> float:
@@ -150,10 +118,8 @@ class Speed:
 
     def _show_training(self, job: Job, cells: dict[str, str], peaks: Peaks, began: float, step_seconds: float) -> None:
         cells["tokens/s"] = f"{self._training.tokens / step_seconds:.0f}"
-        cells["host GB"] = " + ".join(f"{each / 1e9:.1f}" for each in peaks.memory)
-        cells["JVM GB"] = " + ".join(f"{each / 1e9:.1f}" for each in peaks.jvm_memory)
+        cells.update(peaks.cells())
         cells["JVM s"] = " + ".join(f"{each:.0f}" for each in peaks.jvm_seconds)
-        cells["disk GB"] = f"{peaks.disk / 1e9:.1f}"
         cells["before s"] = f"{job.steps(0)[0] - began:.0f}"
 
 

@@ -56,7 +56,7 @@ def test_a_bad_copy_is_refused(node, without_java, tmp_path, harm, cause):
     assert not (tmp_path / "laconic-gpu").exists()
 
 
-@pytest.mark.parametrize("part", ["checks", "speed", "worth"])
+@pytest.mark.parametrize("part", ["checks", "speed", "worth", "large"])
 def test_a_part_passes_at_the_tiny_size(node, without_java, part):
     assert without_java(node, "python3", "laconic-gpu.py", part, "--tiny").returncode == 0
     with tarfile.open(node / f"{part}.tar.gz") as logs:

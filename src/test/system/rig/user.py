@@ -78,8 +78,8 @@ class Command:
 
 
 class User:
-    def __init__(self, root: Path) -> None:
-        self.root = root
+    def __init__(self, root: Path, keeps_state: bool = True) -> None:
+        self.root, self._keeps_state = root, keeps_state
         self._commands: list[Command] = []
 
     def __enter__(self) -> Self:
@@ -107,7 +107,8 @@ class User:
             for name, value in os.environ.items()
             if name != "KUBERNETES_SERVICE_HOST" and not name.lower().endswith("_proxy")
         }
-        variables.update(LACONIC_STATE=str(self.root / f"state-{machine}"), LACONIC_METRICS_HOST="127.0.0.1")
+        state = str(self.root / f"state-{machine}") if self._keeps_state else ""
+        variables.update(LACONIC_STATE=state, LACONIC_METRICS_HOST="127.0.0.1")
         output = self.root / f"output-{len(self._commands):02}-{machine}"
         with output.open("wb") as file:
             process = subprocess.Popen(
