@@ -7,14 +7,15 @@ from pathlib import Path
 
 ROOT = Path(__file__).parents[2] / "main/python/laconic"
 
-BASE = {"errors", "tensorfile", "_checksums"}
+BASE = {"errors", "tensorfile", "_checksums", "_work"}
 SHARED = {*BASE, "_device", "_channel", "_data", "_exchange", "_pinned"}
 MAY_USE = {
-    "_checksums": set(),
+    "_checksums": {"_work"},
     "_device": set(),
     "_environment": set(),
     "_pinned": set(),
     "_python_version": set(),
+    "_work": set(),
     "_channel": BASE,
     "_data": {*BASE, "_device"},
     "_exchange": {*BASE, "_device", "_channel"},
@@ -61,10 +62,11 @@ def test_no_imports_form_a_circle():
 
 def test_a_package_uses_only_those_below_it():
     assert {path.name for path in ROOT.glob("_*") if path.name[1] != "_"} == {
-        *MAY_USE.keys() - {"_checksums", "_device", "_python_version"},
+        *MAY_USE.keys() - {"_checksums", "_device", "_python_version", "_work"},
         "_checksums.py",
         "_device.py",
         "_python_version.py",
+        "_work.py",
     }
     for module in FILES:
         package = module.split(".")[0]

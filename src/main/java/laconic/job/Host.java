@@ -10,6 +10,16 @@ public interface Host<E> {
     /** In nanoseconds. Only differences have a meaning. */
     long now();
 
+    /** As {@link laconic.process.Work#progress}. */
+    default long progress() {
+        return 0;
+    }
+
+    /** As {@link laconic.process.Work#modelTime}. */
+    default Duration modelTime() {
+        return Duration.ZERO;
+    }
+
     /** Puts an event into the state machine's mailbox. */
     void tell(E event);
 

@@ -387,7 +387,7 @@ public final class Machine implements StateMachine<Machine.Event> {
 
     /** A leader's command must end, too, so that it can be typed again. Without a standby it ends a run that has not begun, and else leads on. */
     private void onRefused(Refused refused) {
-        lasting.supervise(lasting.until(() -> workers.isEmpty(), job.timeouts().checkpoint())
+        lasting.supervise(lasting.untilAfterLongCalls(() -> workers.isEmpty(), 1, job.timeouts().checkpoint())
                 .thenCompose(left -> lasting.pause(LAST_QUESTIONS))
                 .thenRun(() -> {
                     if (phases.is(Phase.LEADING) && !lacksSuccessor()) {
@@ -510,8 +510,8 @@ public final class Machine implements StateMachine<Machine.Event> {
         boolean departs = isSignalled && termEnd.isEmpty() && dismissal.isEmpty();
         tellWorkers(departs ? new Workers.Leave(!hasHandedOver) : new Workers.Dismiss(why));
         steps.supervise(awaitSuccessor()
-                .thenCompose(awaited -> steps.until(
-                        () -> workers.isEmpty(), job.timeouts().checkpoint().multipliedBy(4)))
+                .thenCompose(awaited -> steps.untilAfterLongCalls(
+                        () -> workers.isEmpty(), 4, job.timeouts().checkpoint()))
                 .thenCompose(ended -> steps.until(
                         () -> term.isEmpty() || hasGivenUp, job.timeouts().shutdown()))
                 .thenCompose(closed -> steps.pause(LAST_MESSAGES))

@@ -96,6 +96,11 @@ final class Steps {
         return result;
     }
 
+    /** As {@link #call}, for work that grows with the model. A large model gets more time, and work that moves on this machine gets any. */
+    <T> CompletableFuture<T> longCall(String task, Duration timeout, CompletableFuture<T> work) {
+        return transfer(task, timeout.plus(host.modelTime()), host::progress, work);
+    }
+
     private void expire(CompletableFuture<?> result, String task, Duration timeout, LongSupplier progress) {
         long before = progress.getAsLong();
         Runnable cancel = host.after(timeout, unlessCancelled(() -> {
@@ -119,6 +124,15 @@ final class Steps {
         CompletableFuture<Boolean> result = new CompletableFuture<>();
         check(condition, host.now() + timeout.toNanos(), result);
         return result;
+    }
+
+    /** As {@link #until}, with the time of so many {@link #longCall}s. */
+    CompletableFuture<Boolean> untilAfterLongCalls(BooleanSupplier condition, int calls, Duration timeout) {
+        long before = host.progress();
+        return until(condition, timeout.plus(host.modelTime()).multipliedBy(calls))
+                .thenCompose(holds -> holds || host.progress() == before
+                        ? done(holds)
+                        : untilAfterLongCalls(condition, calls, timeout));
     }
 
     private void check(BooleanSupplier condition, long deadline, CompletableFuture<Boolean> result) {

@@ -91,7 +91,7 @@ final class Succession {
                 .thenCompose(hasSurvivors -> (hasSurvivors || hasAskedKeeper || backup.isEmpty()
                                 ? Steps.done()
                                 : askKeeper())
-                        .thenCompose(asked -> steps.call(
+                        .thenCompose(asked -> steps.longCall(
                                 "fill its run directory",
                                 job.timeouts().checkpoint(),
                                 server.takeOver(copy, hasSurvivors, List.copyOf(warnings))))

@@ -473,7 +473,7 @@ public final class Term implements StateMachine<Term.Event> {
     private void tryCheckpoint() {
         isTryingCheckpoint = true;
         siblings.machine.accept(new Machine.TermEnding(true));
-        lasting.supervise(lasting.call(WRITE_CHECKPOINT, job.timeouts().checkpoint(), server.tryCheckpoint())
+        lasting.supervise(lasting.longCall(WRITE_CHECKPOINT, job.timeouts().checkpoint(), server.tryCheckpoint())
                 .thenCompose(kept -> lasting.until(
                                 () -> !server.isFinishing(), job.timeouts().lastTurn())
                         .thenApply(waited -> obstacleToStop(kept)))
@@ -610,8 +610,9 @@ public final class Term implements StateMachine<Term.Event> {
     /** One failed call must not keep the other machines waiting. A disk that is known to hang gets less time. */
     private <T> CompletableFuture<T> attempt(String task, CompletableFuture<T> work, T otherwise) {
         boolean isBlocked = blockedSince.isPresent() || hangsAtEnd;
-        Duration timeout = isBlocked ? job.timeouts().disk() : job.timeouts().checkpoint();
-        CompletableFuture<T> call = phases.steps().call(task, timeout, work);
+        CompletableFuture<T> call = isBlocked
+                ? phases.steps().call(task, job.timeouts().disk(), work)
+                : phases.steps().longCall(task, job.timeouts().checkpoint(), work);
         if (!isBlocked) {
             giveUpCall = obstacle -> call.completeExceptionally(
                     new Failure(Ending.unfinished("this machine could not " + task + ": " + obstacle.sentence())));

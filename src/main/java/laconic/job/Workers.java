@@ -184,7 +184,7 @@ final class Workers implements StateMachine<Workers.Event> {
             terminal.notice(
                     "told to leave: sending the last steps, and handing over this machine's part of the server");
             steps.supervise(steps.watch(port.dismissal()).thenAccept(this::onDismissal));
-            steps.supervise(steps.call("hand over", job.timeouts().checkpoint(), port.handOver())
+            steps.supervise(steps.longCall("hand over", job.timeouts().checkpoint(), port.handOver())
                     .handle((handedOver, failure) -> {
                         phases.enter(Phase.ENDING);
                         String sentence = failure != null
@@ -206,8 +206,7 @@ final class Workers implements StateMachine<Workers.Event> {
                                 .map(cause ->
                                         tell("note its stop", job.timeouts().disk(), port.record(cause)))
                                 .orElseGet(Steps::done))
-                        .thenCompose(recorded -> tell(
-                                "write the newest common model", job.timeouts().checkpoint(), port.rescueModel()))
+                        .thenCompose(recorded -> tellAfterLong("write the newest common model", port.rescueModel()))
                         .thenCompose(rescued -> advise("to continue the run without the first machine")),
                 Ending.unfinished(reason));
     }
@@ -218,7 +217,7 @@ final class Workers implements StateMachine<Workers.Event> {
 
     /** @param isStepKnown whether the leader has named the step from which the run will go on. No second step shall stand beside that */
     private CompletableFuture<Optional<KeptAtStop>> checkpoint(boolean isStepKnown) {
-        return attempt("write its checkpoint", job.timeouts().checkpoint(), port.checkpoint())
+        return attemptLong("write its checkpoint", port.checkpoint())
                 .thenApply(saved -> {
                     saved.filter(each -> !isFirst && !(isStepKnown && each.isWritten()))
                             .map(KeptAtStop::sentence)
@@ -248,10 +247,8 @@ final class Workers implements StateMachine<Workers.Event> {
     /** A finished run is noted last, because its scripts save their state until they end. */
     private void leave(CompletableFuture<Void> saving, Ending why) {
         Steps steps = phases.steps();
-        steps.supervise(saving.thenCompose(saved -> tell(
-                        "leave its cluster",
-                        job.timeouts().checkpoint(),
-                        port.leave().thenApply(left -> Optional.empty())))
+        steps.supervise(saving.thenCompose(saved -> tellAfterLong(
+                        "leave its cluster", port.leave().thenApply(left -> Optional.empty())))
                 .thenCompose(left -> why.cause() == DismissalCause.FINISHED ? finish() : Steps.done())
                 .thenRun(() -> end(why)));
     }
@@ -270,10 +267,22 @@ final class Workers implements StateMachine<Workers.Event> {
         return attempt(task, timeout, work).thenAccept(sentence -> sentence.ifPresent(terminal::notice));
     }
 
-    /** One failed call must not prevent the later ones. */
+    private CompletableFuture<Void> tellAfterLong(String task, CompletableFuture<Optional<String>> work) {
+        return attemptLong(task, work).thenAccept(sentence -> sentence.ifPresent(terminal::notice));
+    }
+
     private <T> CompletableFuture<Optional<T>> attempt(
             String task, Duration timeout, CompletableFuture<Optional<T>> work) {
-        return phases.steps().call(task, timeout, work).exceptionally(failure -> {
+        return orWarning(phases.steps().call(task, timeout, work));
+    }
+
+    private <T> CompletableFuture<Optional<T>> attemptLong(String task, CompletableFuture<Optional<T>> work) {
+        return orWarning(phases.steps().longCall(task, job.timeouts().checkpoint(), work));
+    }
+
+    /** One failed call must not prevent the later ones. */
+    private <T> CompletableFuture<Optional<T>> orWarning(CompletableFuture<Optional<T>> call) {
+        return call.exceptionally(failure -> {
             terminal.notice("warning: " + Failure.of(failure).getMessage());
             return Optional.empty();
         });

@@ -90,6 +90,11 @@ public final class Notice {
         return Math.max(0, Math.min(usualNanos, left));
     }
 
+    /** A task's result, as {@link Work#within} waits for it. Null after a failure, after the time-out, or if the notice ends the wait. */
+    public <T> T await(Wait wait, Duration usual, CompletableFuture<T> task) {
+        return await(wait, Work.within(usual, task.exceptionally(_ -> null), null), null);
+    }
+
     /** The result of a task that has its own time-out, or {@code late} if the notice ends the wait. The task goes on. */
     public <T> T await(Wait wait, CompletableFuture<T> task, T late) {
         return task.copy()

@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import laconic.process.Work;
 
 /** Any number of files of any size that travel together. A file that cannot be read is left out, and {@link #missing} names it. */
 public final class Parcel implements Closeable {
@@ -35,6 +36,9 @@ public final class Parcel implements Closeable {
     public static final String MISSING = "laconic-missing.txt";
 
     private static final int BLOCK_BYTES = 1 << 16;
+
+    /** The sender waits for the last sync, and would take a long one for silence. */
+    private static final long UNSYNCED_MAX = 1L << 30;
 
     /** A file has failed in the middle, so the stream is broken. The parcel can be sent again, and then lacks that file. */
     public static final class BrokenFile extends IOException {
@@ -188,6 +192,12 @@ public final class Parcel implements Closeable {
         out.writeUTF(name);
         out.writeLong(file.modifiedMillis);
         out.writeLong(length);
+        try (Work work = Work.begin("sending " + name, Work.Kind.ASIDE, length)) {
+            copy(name, file, length, out, work);
+        }
+    }
+
+    private void copy(String name, Opened file, long length, DataOutputStream out, Work work) throws IOException {
         ByteBuffer block = ByteBuffer.allocate((int) Math.min(length, BLOCK_BYTES));
         for (long at = 0; at < length; at += block.position()) {
             block.clear().limit((int) Math.min(length - at, BLOCK_BYTES));
@@ -203,6 +213,7 @@ public final class Parcel implements Closeable {
                 throw new BrokenFile(name, e);
             }
             out.write(block.array(), 0, block.position());
+            work.add(block.position());
         }
         if (times.containsKey(name)
                 && times.get(name) != files.get(name).toFile().lastModified()) {
@@ -221,11 +232,17 @@ public final class Parcel implements Closeable {
             }
             Files.createDirectories(file.getParent());
             FileTime modified = FileTime.fromMillis(in.readLong());
-            try (FileOutputStream out = new FileOutputStream(file.toFile())) {
-                for (long left = in.readLong(); left > 0; left -= BLOCK_BYTES) {
-                    int count = (int) Math.min(left, BLOCK_BYTES);
+            long length = in.readLong();
+            try (FileOutputStream out = new FileOutputStream(file.toFile());
+                    Work work = Work.begin("receiving " + name, Work.Kind.ASIDE, length)) {
+                for (long at = 0; at < length; at += BLOCK_BYTES) {
+                    int count = (int) Math.min(length - at, BLOCK_BYTES);
                     in.readFully(block, 0, count);
                     out.write(block, 0, count);
+                    work.add(count);
+                    if ((at + count) % UNSYNCED_MAX == 0) {
+                        out.getFD().sync();
+                    }
                 }
                 out.getFD().sync();
             }

@@ -12,6 +12,12 @@ import time
 
 GRACE_SECONDS, NEEDED_SECONDS = 30, 600
 
+SECONDS_PER_PARAMETER = 320e-9
+"""As `Plan.nanosFor` in the Java sources."""
+
+parameters = 0
+"""Of the model. The JVM writes its checkpoint before it asks for the script's state, so both waits grow with it."""
+
 received = False
 is_needed = False
 """Whether the JVM has asked for the last steps or a checkpoint. A large model needs long for that."""
@@ -36,8 +42,9 @@ def _on_signal(*_: object) -> None:
 
 
 def _end() -> None:
+    time.sleep(SECONDS_PER_PARAMETER * parameters)
     if is_needed:
-        time.sleep(NEEDED_SECONDS)
+        time.sleep(NEEDED_SECONDS + SECONDS_PER_PARAMETER * parameters)
     os._exit(128 + signal.SIGTERM)
 
 

@@ -14,6 +14,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any, NamedTuple
 
+from laconic import _work
 from laconic._channel.channel import WITHHELD
 from laconic._channel.missing_files import UNNAMED
 from laconic._gate.shapes import (
@@ -169,6 +170,7 @@ def kinds(shared: Shared) -> list[Kind]:
                 **dict.fromkeys(["field ask", "field copy", "field do", "field key", "field publish"], WORD),
                 **dict.fromkeys(["field bad", "field counts", "field suspects"], NUMBERS),
                 "field by_site": list_of(NUMBERS),
+                "field work": matching("|".join(["", *_work.Name])),
                 "field tally": FIGURES,
                 "field skips": list_of(FIGURES),
                 "value plan": one_of(NONE, PLAN),

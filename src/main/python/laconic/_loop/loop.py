@@ -134,6 +134,7 @@ class Loop(ConnectedScript):
             answers = Answers(self, tensors, parts)
             self.connection.handlers = answers.handlers()
             parts.reservation.check_start()
+        sigterm.parameters = tensors.trained.size
         if self.sites:
             self.sites.on_longer_epochs = partial(self._lengthen_epochs, trainer)
         self.state.on("start")

@@ -13,6 +13,7 @@ from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from typing import Any, NoReturn
 
+from laconic import _work
 from laconic._channel import group, missing_files, sigterm
 from laconic._channel.channel import BAD_INPUT, SCRIPT_ERROR, WITHHELD, Channel, describe_error
 from laconic._data.sharing import Sharing
@@ -52,6 +53,7 @@ class Connection:
         self._handling = False  # whether any other request is being handled
         self._warned: set[str] = set()
         channel.has_loop = True
+        _work.connect(self.tell)
         self.begin = begin = self.receive()
         worker = int(os.environ.get("LACONIC_RANK", "-1"))  # An attached process learns its number in its first round.
         processes = group.current.process, group.current.size

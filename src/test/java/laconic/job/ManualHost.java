@@ -20,6 +20,9 @@ final class ManualHost<E> implements Host<E> {
     private long now;
     private long timersMade;
 
+    long progress;
+    Duration modelTime = Duration.ZERO;
+
     void start(StateMachine<E> hosted) {
         machine = hosted;
         execute(hosted::start);
@@ -50,6 +53,16 @@ final class ManualHost<E> implements Host<E> {
     @Override
     public long now() {
         return now;
+    }
+
+    @Override
+    public long progress() {
+        return progress;
+    }
+
+    @Override
+    public Duration modelTime() {
+        return modelTime;
     }
 
     @Override

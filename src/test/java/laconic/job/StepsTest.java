@@ -1,13 +1,16 @@
 package laconic.job;
 
+import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import laconic.node.Plan;
 import org.junit.jupiter.api.Test;
 
 class StepsTest {
@@ -50,6 +53,24 @@ class StepsTest {
         assertThat(result).isNotDone();
         host.pass(ofSeconds(5));
         assertThatThrownBy(() -> result.getNow(null)).hasCauseInstanceOf(Steps.TimedOut.class);
+    }
+
+    /** 28 GB of model and 56 GB of moments take 420 s at 200 MB/s, and as long again for their checksums. */
+    @Test
+    void aLongCallOutlastsAnotherMachinesCheckpointAndAnyWorkThatMovesHere() {
+        host.modelTime = Duration.ofNanos(Plan.nanosFor(7_000_000_000L));
+        CompletableFuture<String> result = steps.longCall("stop", ofMinutes(10), work);
+        CompletableFuture<Boolean> ended = steps.untilAfterLongCalls(() -> false, 1, ofMinutes(10));
+        host.pass(ofSeconds(2 * 840));
+        assertThat(result).isNotDone();
+        for (int i = 0; i < 6; i++) {
+            host.progress++;
+            host.pass(ofMinutes(30));
+        }
+        assertThat(List.of(result, ended)).noneMatch(CompletableFuture::isDone);
+        host.pass(ofMinutes(100));
+        assertThatThrownBy(() -> result.getNow(null)).hasCauseInstanceOf(Steps.TimedOut.class);
+        assertThat(ended).isCompletedWithValue(false);
     }
 
     @Test

@@ -45,6 +45,7 @@ import laconic.network.frame.FrameVersions;
 import laconic.network.frame.NodeKeys;
 import laconic.network.routing.MemberNames;
 import laconic.node.event.Count;
+import laconic.process.Work;
 import laconic.report.metrics.LiveRun;
 
 /**
@@ -148,6 +149,7 @@ final class DeploymentActor extends AbstractBehavior<Commands.Deployment>
                 server.membersTimeout(),
                 server.assembler().membersMax());
         placement = new Placement<>(terms, order(this::firstMembers), Addresses::name, this, System.nanoTime());
+        placement.allow(Work.modelTime());
         subscribe();
     }
 

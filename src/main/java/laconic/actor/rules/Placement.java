@@ -87,6 +87,7 @@ public final class Placement<M, N> {
     private long now;
     private long deadline;
     private String timeoutReason;
+    private Duration setupTimeout = SETUP_TIMEOUT;
 
     /** For how long the run has lacked a member that had left before the run's start. */
     private long lackedNanos;
@@ -136,6 +137,11 @@ public final class Placement<M, N> {
         }
     }
 
+    /** A large model gives the machines so much more time to get ready. Call it before {@link #members}. */
+    public void allow(Duration modelTime) {
+        setupTimeout = SETUP_TIMEOUT.plus(modelTime);
+    }
+
     /** A machine is on its way, so the wait for members begins anew. */
     public void renewWait(long at) {
         if (phase == Phase.WAITING || phase == Phase.RECALLING && terms.resumes()) {
@@ -179,7 +185,7 @@ public final class Placement<M, N> {
     private void awaitHosts(long passed) {
         int here = roster.hosts().size();
         lackedNanos += passed;
-        deadline = now + SETUP_TIMEOUT.toNanos();
+        deadline = now + setupTimeout.toNanos();
         reportWaiting(Roster.waiting(terms.least(), here));
         if (lackedNanos >= terms.timeout().toNanos()) {
             end(
@@ -267,7 +273,7 @@ public final class Placement<M, N> {
             place();
         } else {
             roster.adopt(terms.n(), recalling.tasks, Math.max(1, terms.most()));
-            enter(Phase.HOSTING, SETUP_TIMEOUT, "the machines did not get ready in time");
+            enter(Phase.HOSTING, setupTimeout, "the machines did not get ready in time");
             if (terms.survives()) { // Slots that a free member can host do not miss a round.
                 hostUnhosted();
             }
@@ -279,7 +285,7 @@ public final class Placement<M, N> {
         int here = roster.reachableMembers().size();
         int busy = roster.presentMembers() - here;
         if (here >= terms.least()) {
-            enter(Phase.HOSTING, SETUP_TIMEOUT, "the machines did not get ready in time");
+            enter(Phase.HOSTING, setupTimeout, "the machines did not get ready in time");
             int most = terms.members() == 0 ? terms.n() : Math.max(terms.members(), terms.most());
             List<Roster.Task<M>> inOrder = roster.place(terms.n(), most, terms.grows());
             if (terms.resumes() && effects.seating() != Seating.ANY) {
@@ -356,7 +362,7 @@ public final class Placement<M, N> {
     }
 
     private void beginAll() {
-        enter(Phase.BEGINNING, SETUP_TIMEOUT, "the machines did not begin in time");
+        enter(Phase.BEGINNING, setupTimeout, "the machines did not begin in time");
         wires = wires.after(wires.newest());
         table++;
         effects.connect(nodes);

@@ -56,6 +56,7 @@ import laconic.network.call.Caller;
 import laconic.network.routing.WorkerEndpoint;
 import laconic.network.socket.HostPort;
 import laconic.report.terminal.ProgressLine;
+import laconic.report.terminal.WorkLine;
 import laconic.script.process.doctor.PythonChecks;
 import laconic.store.WorkerFolders;
 import picocli.CommandLine.Command;
@@ -166,6 +167,12 @@ public final class JoinCommand extends Subcommand {
 
     @Override
     public Integer call() throws Exception {
+        try (WorkLine.Display _ = WorkLine.start(err())) {
+            return attempts();
+        }
+    }
+
+    private int attempts() throws Exception {
         TypedTokens.refuseAmong(arguments);
         place.check();
         code.check(place, experiment.named());

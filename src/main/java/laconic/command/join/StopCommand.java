@@ -1,7 +1,8 @@
 package laconic.command.join;
 
+import java.io.DataInputStream;
 import java.io.IOException;
-import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import laconic.command.option.Subcommand;
 import laconic.job.Term;
@@ -13,6 +14,7 @@ import laconic.network.call.RunCall;
 import laconic.process.ExitCodes;
 import laconic.process.Timeouts;
 import laconic.report.terminal.ProgressLine;
+import laconic.report.terminal.RemoteProgress;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -20,9 +22,6 @@ import picocli.CommandLine.Option;
 /** {@code laconic stop}: stops a run on all its machines, whichever of them leads. */
 @Command(name = "stop", description = "Stops a run on all its machines, with a checkpoint. Only its owner may.")
 public final class StopCommand extends Subcommand {
-
-    /** A large model's checkpoint and its file take minutes. */
-    private static final Duration STOPPING = Duration.ofMinutes(10);
 
     @Option(names = "--force", description = "Stops the run even if no checkpoint can be written.")
     private boolean isForced;
@@ -39,11 +38,12 @@ public final class StopCommand extends Subcommand {
         RunCall.Exchange stop = (in, out) -> {
             out.writeBoolean(isForced);
             out.flush();
+            showProgress(in);
             answer.set(new Term.Stopped(in.readUTF(), Term.Stopped.Result.valueOf(in.readUTF())));
         };
         new LeaderSearch(owner)
                 .request(
-                        address -> owner.call(RunCall.STOP, address, STOPPING, stop),
+                        address -> owner.call(RunCall.STOP, address, Timeouts.current().checkpoint(), stop),
                         Timeouts.current().reply(),
                         "; if the run has not ended, send SIGTERM to all its machines");
         if (answer.get().result() == Term.Stopped.Result.REFUSED) {
@@ -57,5 +57,17 @@ public final class StopCommand extends Subcommand {
                             + ", can send it");
         }
         return ExitCodes.DONE;
+    }
+
+    /** Repeats the leader's line until its answer begins. A large model's checkpoint and its file take minutes. */
+    private void showProgress(DataInputStream in) throws IOException {
+        RemoteProgress progress = new RemoteProgress(err(), ProgressLine.onTerminal(), System::nanoTime);
+        try {
+            while (!in.readBoolean()) {
+                Optional.of(in.readUTF()).filter(line -> !line.isEmpty()).ifPresent(progress::show);
+            }
+        } finally {
+            progress.clear();
+        }
     }
 }

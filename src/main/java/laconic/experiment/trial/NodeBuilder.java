@@ -93,7 +93,8 @@ final class NodeBuilder {
                 choices,
                 experiment.wire(),
                 trial.host().retry(),
-                experiment.participation().lost());
+                experiment.participation().lost(),
+                Plan.nanosFor(problem.size()));
     }
 
     private Gradients weighted(int number, Gradients own) {

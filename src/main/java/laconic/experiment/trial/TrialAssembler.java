@@ -1,6 +1,7 @@
 package laconic.experiment.trial;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -41,6 +42,7 @@ import laconic.node.slice.SliceLayout;
 import laconic.node.slice.Slices;
 import laconic.objective.Problem;
 import laconic.process.Scripts;
+import laconic.process.Work;
 import laconic.script.choice.RoundSettings;
 import laconic.script.process.ScriptModel;
 import laconic.script.process.ScriptSetup;
@@ -117,6 +119,7 @@ final class TrialAssembler {
 
     private static Trial of(Experiment experiment, Path cache, Problems.Made made, Randomness randomness) {
         Problem problem = made.problem();
+        Work.expect(Duration.ofNanos(Plan.nanosFor(problem.size())));
         RangeRules.check(experiment, problem.size());
         SliceRules.checkDimension(experiment, problem.size());
         Mixing mixing = experiment.gossips()

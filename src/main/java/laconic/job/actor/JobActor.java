@@ -21,6 +21,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import laconic.job.Host;
 import laconic.job.StateMachine;
+import laconic.process.Work;
 
 /** Hosts one {@link StateMachine}. An exception stops the actor with its children, and the parent's state machine decides what that ends. */
 final class JobActor<E> extends AbstractBehavior<JobActor.Command<E>> implements Host<E> {
@@ -90,6 +91,16 @@ final class JobActor<E> extends AbstractBehavior<JobActor.Command<E>> implements
     @Override
     public long now() {
         return System.nanoTime();
+    }
+
+    @Override
+    public long progress() {
+        return Work.progress();
+    }
+
+    @Override
+    public Duration modelTime() {
+        return Work.modelTime();
     }
 
     @Override

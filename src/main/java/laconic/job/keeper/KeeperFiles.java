@@ -20,6 +20,7 @@ import laconic.job.mirror.FileCopies;
 import laconic.job.mirror.RowCopies;
 import laconic.job.resume.StoredServer;
 import laconic.job.training.RunFolder;
+import laconic.process.Work;
 import laconic.store.Checkpoint;
 import laconic.store.CheckpointFolders;
 import laconic.store.Parcel;
@@ -129,7 +130,8 @@ public final class KeeperFiles implements KeeperPort {
     @Override
     public CompletableFuture<Void> sendBackup(RunCopy copy, boolean leads, boolean withModel) {
         return calls.run(() -> {
-            try (Parcel parcel = new Parcel()) {
+            try (Parcel parcel = new Parcel();
+                    Work _ = copy.hasEnded() ? Work.begin("giving the keeper the checkpoint") : null) {
                 if (withModel) {
                     holdCheckpoint(parcel, folders.workers.path(versionOf(copy).session()));
                     folders.files.addTo(parcel, BackupFormat.FILES);
@@ -154,7 +156,9 @@ public final class KeeperFiles implements KeeperPort {
     public CompletableFuture<Optional<Fetched>> fetchBackup(boolean withModel) {
         Path scratch = folders.scratch;
         return calls.get(() -> {
-            keeper.fetchBackup(scratch, withModel);
+            try (Work _ = Work.begin("fetching the keeper's checkpoint")) {
+                keeper.fetchBackup(scratch, withModel);
+            }
             return Files.exists(scratch.resolve(BackupFormat.COPY))
                     ? Optional.of(new Fetched(
                             BackupFormat.copyIn(scratch, keeper.invitation()),
@@ -219,7 +223,8 @@ public final class KeeperFiles implements KeeperPort {
     }
 
     private void send(String part, Path folder, Predicate<String> isWanted) throws IOException {
-        try (Parcel parcel = new Parcel()) {
+        try (Parcel parcel = new Parcel();
+                Work _ = Work.begin("giving the keeper the result")) {
             parcel.add("", folder, isWanted);
             keeper.store(part, parcel);
         }

@@ -34,6 +34,7 @@ import laconic.job.worker.LocalWorkers;
 import laconic.network.call.RunCall;
 import laconic.network.routing.ServerEndpoint;
 import laconic.node.event.WorkerNames;
+import laconic.process.Work;
 import laconic.report.Recorder;
 import laconic.report.directory.RunDirectory;
 import laconic.report.directory.WorkersCsv;
@@ -68,6 +69,8 @@ public final class LocalServer implements ServerPort {
     private volatile Experiment complete;
     private volatile boolean isAbandoned;
     private volatile boolean isEnding;
+
+    private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
     /** As {@link LeaderFile#describe}; empty unless another machine has led before. */
     private volatile Optional<String> predecessor = Optional.empty();
@@ -349,7 +352,7 @@ public final class LocalServer implements ServerPort {
 
     @Override
     public CompletableFuture<Boolean> startScript(String member, int seat) {
-        return completion.startScript(hub(), member, seat);
+        return Work.during("waiting for the other machines' scripts", completion.startScript(hub(), member, seat));
     }
 
     /** As {@link Term.Refused}. */
@@ -413,6 +416,7 @@ public final class LocalServer implements ServerPort {
 
     @Override
     public CompletableFuture<Optional<KeptAtStop>> checkpointAll() {
+        Work.during("stopping the run", closed);
         isEnding = true;
         return lastCalls.get(() -> run.flatMap(ServedRun::checkpointAll));
     }
@@ -436,6 +440,7 @@ public final class LocalServer implements ServerPort {
 
     @Override
     public CompletableFuture<Outcome> stopRun(Ending end) {
+        Work.during("ending the run", closed);
         isEnding = true;
         story.expectEnd();
         return lastCalls.get(() -> run.isEmpty() ? unserved() : run.get().stop(end));
@@ -481,6 +486,7 @@ public final class LocalServer implements ServerPort {
     /** A later term must find all calls ended. A command that ends need not wait for a script that is still starting. */
     @Override
     public CompletableFuture<Void> close() {
+        closed.complete(null);
         line.close();
         return CompletableFuture.allOf(recorded, line.answered(), story.close())
                 .exceptionally(failure -> null)

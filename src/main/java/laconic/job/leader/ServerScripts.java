@@ -1,8 +1,9 @@
 package laconic.job.leader;
 
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -11,11 +12,13 @@ import laconic.node.Node;
 import laconic.node.NodeWrapper;
 import laconic.node.Report;
 import laconic.process.Notice;
+import laconic.process.Work;
 import laconic.script.hub.LoopHub;
 import laconic.script.message.KeptAtStop;
 import laconic.script.message.LoopRequest;
 import laconic.script.message.StepModel;
 import laconic.script.process.TrainingLoop;
+import laconic.script.process.Transfers;
 
 /** The scripts from which a leader gets a last checkpoint and the newest model. */
 final class ServerScripts {
@@ -48,6 +51,7 @@ final class ServerScripts {
 
     void onHub(Node ofRun) {
         hub = Optional.ofNullable(NodeWrapper.find(ofRun, LoopHub.class));
+        hub.ifPresent(each -> each.watchTransfers(new Transfers()));
     }
 
     /** A fixed leader's workers begin and end with its server, so they have the newest model. Any other leader asks its hub. */
@@ -158,15 +162,16 @@ final class ServerScripts {
 
     private <T> Optional<T> ask(
             Function<LoopHub, CompletableFuture<T>> request, Notice.Wait wait, long usualSeconds, String what) {
-        long nanos = Notice.current().limit(wait, TimeUnit.SECONDS.toNanos(usualSeconds));
-        long seconds = Math.round(nanos / 1e9);
-        return hub.map(request)
-                .map(answer -> answer.orTimeout(nanos, TimeUnit.NANOSECONDS)
-                        .exceptionally(late -> {
-                            notices.accept(
-                                    "this machine has waited in vain for " + what + ", for up to " + seconds + " s");
-                            return null;
-                        })
-                        .join());
+        Duration usual = Work.modelTime().plusSeconds(usualSeconds);
+        long seconds = Math.round(Notice.current().limit(wait, usual.toNanos()) / 1e9);
+        return hub.map(request).map(answer -> {
+            try (Work _ = Work.begin("waiting for " + what)) {
+                T result = Notice.current().await(wait, usual, answer);
+                if (answer.state() != Future.State.SUCCESS) {
+                    notices.accept("this machine has waited in vain for " + what + ", for up to " + seconds + " s");
+                }
+                return result;
+            }
+        });
     }
 }

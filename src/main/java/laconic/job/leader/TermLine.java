@@ -23,6 +23,7 @@ import laconic.job.status.LogSender;
 import laconic.job.status.ModelTransfer;
 import laconic.network.auth.Pass;
 import laconic.network.call.RunCall;
+import laconic.report.terminal.WorkLine;
 import laconic.script.message.StepModel;
 import laconic.store.RunHead;
 import laconic.store.RunLog;
@@ -31,6 +32,8 @@ import laconic.store.RunLog;
 final class TermLine implements JoinServer.Votes, RunCall.Service {
     /** A command that reads nothing more delays the term's end no longer. */
     private static final long LAST_BYTES_SECONDS = 5;
+
+    private static final Object LATER = new Object();
 
     private final Seat seat;
     private final Consumer<Term.Event> term;
@@ -188,12 +191,19 @@ final class TermLine implements JoinServer.Votes, RunCall.Service {
         CompletableFuture<Term.Stopped> stopped = new CompletableFuture<>();
         term.accept(new Term.StopRequested(isForced, stopped));
         try {
-            CompletableFuture.anyOf(stopped, end).get();
+            CompletableFuture<Object> over = CompletableFuture.anyOf(stopped, end);
+            while (over.copy().completeOnTimeout(LATER, 1, TimeUnit.SECONDS).get() == LATER) {
+                out.writeBoolean(false);
+                out.writeUTF(WorkLine.current().orElse(""));
+                out.flush();
+            }
             if (!stopped.isDone()) {
                 throw new IOException("the leader has ended");
             }
-            out.writeUTF(stopped.get().sentence());
-            out.writeUTF(stopped.get().result().name());
+            Term.Stopped answer = stopped.get();
+            out.writeBoolean(true);
+            out.writeUTF(answer.sentence());
+            out.writeUTF(answer.result().name());
         } catch (ExecutionException e) {
             throw new IOException(e.getCause().getMessage(), e);
         }

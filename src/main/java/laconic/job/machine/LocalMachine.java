@@ -56,8 +56,10 @@ import laconic.network.auth.SharedInvitation;
 import laconic.process.ExitCodes;
 import laconic.process.Notice;
 import laconic.process.Timeouts;
+import laconic.process.Work;
 import laconic.report.terminal.ProgressLine;
 import laconic.report.terminal.RemoteProgress;
+import laconic.report.terminal.WorkLine;
 import laconic.script.process.TrainingLoop;
 import laconic.store.WorkerFolders;
 
@@ -215,7 +217,7 @@ final class LocalMachine implements MachinePort, Terminal {
             long patience = Notice.current()
                     .limit(
                             Notice.Wait.OWN_WORKER,
-                            Timeouts.current().checkpoint().toNanos());
+                            Timeouts.current().checkpoint().plus(Work.modelTime()).toNanos());
             machine.join().accept(new Machine.Signalled(Duration.ofNanos(patience)));
         });
         return system.await(end);
@@ -300,6 +302,7 @@ final class LocalMachine implements MachinePort, Terminal {
 
     @Override
     public void error(Failure failure) {
+        request.console().err().print(WorkLine.eraser());
         Failures.print(failure, request.console().err());
     }
 

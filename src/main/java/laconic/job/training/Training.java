@@ -37,6 +37,7 @@ import laconic.process.Timeouts;
 import laconic.report.Recorder;
 import laconic.report.directory.RoundsCsv;
 import laconic.report.terminal.ProgressLine;
+import laconic.report.terminal.WorkLine;
 import laconic.script.message.LoopRequest;
 import laconic.script.process.TrainingLoop;
 import laconic.store.Checkpoint;
@@ -469,7 +470,7 @@ public final class Training {
         } catch (IOException e) {
             System.err.println("laconic: what was recorded could not be completed: " + e);
         }
-        System.err.println("laconic: interrupted" + resumeHint());
+        System.err.println(WorkLine.eraser() + "laconic: interrupted" + resumeHint());
     }
 
     String resumeHint() {

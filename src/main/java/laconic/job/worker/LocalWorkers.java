@@ -20,6 +20,7 @@ import laconic.node.DismissalCause;
 import laconic.node.Report;
 import laconic.node.event.Fault;
 import laconic.process.ExitCodes;
+import laconic.process.Work;
 import laconic.report.Version;
 import laconic.report.directory.AtomicFile;
 import laconic.script.message.KeptAtStop;
@@ -173,7 +174,7 @@ public final class LocalWorkers implements WorkersPort {
 
     @Override
     public CompletableFuture<Optional<String>> rescueModel() {
-        return calls.get(() -> Optional.ofNullable(program.newestModelAlone()).map(this::write));
+        return Work.during("writing the newest common model", calls.get(() -> Optional.ofNullable(program.newestModelAlone()).map(this::write)));
     }
 
     private String write(Report.ModelFile model) {
@@ -215,6 +216,6 @@ public final class LocalWorkers implements WorkersPort {
 
     @Override
     public CompletableFuture<Void> leave() {
-        return calls.run(member.join()::leave).thenCompose(leaving -> left);
+        return Work.during("leaving the run", calls.run(member.join()::leave).thenCompose(leaving -> left));
     }
 }

@@ -13,7 +13,7 @@ import laconic.process.Timeouts;
 public enum RunCall {
     /** The request describes the caller's copy, and the answer is the stream of a {@link laconic.store.FolderMirror}. */
     MIRROR(Hello.Purpose.MIRROR, true),
-    /** The request is whether the stop is forced. The answer is a sentence, and the name of the result. */
+    /** The request is whether the stop is forced. Each second the leader says what it waits for. Then come a sentence, and the name of the result. */
     STOP(Hello.Purpose.STOP, true),
     /** The request is a name. The answer is whether the removal is stored. */
     REMOVE(Hello.Purpose.REMOVE, true),

@@ -9,6 +9,7 @@ import laconic.math.StateVector;
 import laconic.node.CheckpointSchedule;
 import laconic.node.Gradients;
 import laconic.node.Outbox;
+import laconic.node.Plan;
 import laconic.node.Report;
 import laconic.node.WorkerDisk;
 import laconic.node.event.RunEvent;
@@ -53,7 +54,7 @@ final class PeerCheckpoints {
         boolean mayWrite = next != tick && tick >= 0 && !data.skipsCheckpoint(next);
         boolean isRegular = mayWrite && schedule.advance(tick, next, began);
         boolean isWanted = mayWrite && data.wantsCheckpoint(next);
-        boolean isStopping = requestedAt != null && began - requestedAt < STOP_NANOS && next > tick;
+        boolean isStopping = requestedAt != null && began - requestedAt < STOP_NANOS + Plan.nanosFor(model.length()) && next > tick;
         tick = next;
         if (isWanted || isRegular && !isStopping) {
             Optional<String> failure = attempt(next, out);

@@ -233,7 +233,7 @@ public final class ProgressLine implements Consumer<Report> {
         }
         boolean hasNews = !loops.lines().isEmpty() && (terminal || reported != shownLoops);
         boolean isTime = now - shown >= interval(now) || terminal && report instanceof Report.Script;
-        if (isTime && (hasNews || !onlyLoops)) {
+        if (isTime && (hasNews || !onlyLoops) && !WorkLine.isOnScreen()) {
             shown = now;
             shownLoops = reported;
             show(seconds(now));
@@ -389,7 +389,7 @@ public final class ProgressLine implements Consumer<Report> {
     }
 
     private void clear() {
-        if (line) {
+        if (line || WorkLine.isOnScreen()) {
             line = false;
             out.print(CLEAR);
             out.flush();

@@ -25,6 +25,9 @@ public final class RemoteProgress {
     }
 
     public synchronized void show(String line) {
+        if (WorkLine.isOnScreen()) {
+            return;
+        }
         long now = clock.getAsLong();
         started = hasLine ? started : now;
         if (terminal) {

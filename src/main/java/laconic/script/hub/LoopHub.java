@@ -340,6 +340,11 @@ public final class LoopHub extends NodeWrapper {
         return all;
     }
 
+    /** Any thread may call this. */
+    public void watchTransfers(RemoteCalls.Watcher watcher) {
+        calls.watchWith(watcher);
+    }
+
     /** Whether the run is about to stop. Any thread may call this. */
     public void expectStop(boolean whether) {
         sites.expectStop(whether);

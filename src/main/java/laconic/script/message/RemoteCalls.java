@@ -37,7 +37,8 @@ import laconic.script.message.LoopRequest.Bulk;
  * those {@link LoopRequest.ToNeighbour}.
  *
  * <p>A caller retries its {@link Message.Call} until the {@link Message.Reply} arrives, and fetches a long result in pieces. The result is
- * null if the callee has none, is unreachable, or is silent for two minutes. Other threads than the node's may use only {@link #call}, {@link #wake} and {@link #cutOff}.
+ * null if the callee has none, is unreachable, or is silent for two minutes and {@link Plan#modelNanos}: a node
+ * answers nothing while it reads or writes its checkpoint. Other threads than the node's may use only {@link #call}, {@link #wake} and {@link #cutOff}.
  */
 public final class RemoteCalls {
 
@@ -59,7 +60,14 @@ public final class RemoteCalls {
     private static final int PIECE_RETRIES = 8;
     private static final long TIMEOUT_NANOS = 120_000_000_000L;
 
+    /** Hears of each piece of a result that this node sends or gets. */
+    @FunctionalInterface
+    public interface Watcher {
+        void onPiece(Class<?> request, int peer, boolean isSent, int index, int count, int bytes);
+    }
+
     private static final class Outgoing {
+        private final Class<?> kind;
         private final int callee;
         private final boolean isDirect;
         private final byte[] request;
@@ -71,6 +79,7 @@ public final class RemoteCalls {
         private long lastReplyNanos;
 
         Outgoing(int callee, LoopRequest<?> request, Consumer<byte[]> sink) {
+            kind = request.getClass();
             this.callee = callee;
             this.request = Records.encode(LoopRequest.class, request);
             isDirect = request instanceof LoopRequest.ToNeighbour;
@@ -104,6 +113,7 @@ public final class RemoteCalls {
 
     private volatile Runnable wake = () -> {};
     private volatile boolean isCutOff;
+    private volatile Watcher watcher = (_, _, _, _, _, _) -> {};
     private long nextId;
     private boolean retryScheduled;
 
@@ -115,6 +125,10 @@ public final class RemoteCalls {
         isHub = self == plan.hub();
         nextId = SeededRandomness.mix(process);
         reachable.set(0, plan.hub() + 1);
+    }
+
+    public void watchWith(Watcher next) {
+        watcher = next;
     }
 
     /** Lets other threads wake the node from now on. */
@@ -224,11 +238,15 @@ public final class RemoteCalls {
                 reply(caller, call, 0, out);
             }
         });
-        incoming.values().removeIf(call -> call.result.isDone() && out.nanos() - call.lastCallNanos > TIMEOUT_NANOS);
+        incoming.values().removeIf(call -> call.result.isDone() && out.nanos() - call.lastCallNanos > timeoutNanos());
         if (!retryScheduled && !outgoing.isEmpty()) {
             retryScheduled = true;
             out.wakeAfter(plan.retryNanos(), RETRY);
         }
+    }
+
+    private long timeoutNanos() {
+        return TIMEOUT_NANOS + plan.modelNanos();
     }
 
     private void send(long id, Outgoing call, Outbox out) {
@@ -244,7 +262,7 @@ public final class RemoteCalls {
             retryScheduled = false;
             for (Map.Entry<Long, Outgoing> each : List.copyOf(outgoing.entrySet())) {
                 Outgoing call = each.getValue();
-                if (out.nanos() - call.lastReplyNanos > TIMEOUT_NANOS) {
+                if (out.nanos() - call.lastReplyNanos > timeoutNanos()) {
                     complete(each.getKey(), null);
                 } else if (out.nanos() - call.sent >= plan.retryNanos() * (call.index == 0 ? 1 : PIECE_RETRIES)) {
                     send(each.getKey(), call, out);
@@ -326,6 +344,9 @@ public final class RemoteCalls {
         List<byte[]> result = call.replyPending || call.result.isCompletedExceptionally() ? null : call.result.join();
         int count = call.replyPending ? Message.Reply.PENDING : result == null ? Message.Reply.NONE : result.size();
         byte[] piece = index >= count ? NO_BYTES : result.get(index);
+        if (index < count) {
+            watcher.onPiece(call.kind, caller.node, true, index, count, piece.length);
+        }
         int peer = isHub ? plan.hub() : caller.node;
         out.send(caller.via, new Message.Reply(caller.id, peer, count, index, piece));
     }
@@ -341,6 +362,7 @@ public final class RemoteCalls {
         } else if (reply.index() == call.index && reply.index() < reply.count()) {
             Consumer<byte[]> sink = call.index++ == 0 ? call.received::add : call.sink;
             sink.accept(reply.piece());
+            watcher.onPiece(call.kind, author, false, reply.index(), reply.count(), reply.piece().length);
             if (call.index == reply.count()) {
                 complete(reply.id(), Chunks.of(call.received).toBytes());
             } else {

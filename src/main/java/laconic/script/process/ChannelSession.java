@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
+import laconic.process.Work;
 import laconic.script.channel.DealChannel;
 import laconic.script.channel.JsonChannel;
 import laconic.script.channel.ProcessGoneException;
@@ -33,6 +34,7 @@ final class ChannelSession {
 
     private final ProcessSource source;
     final JsonChannel lines;
+    private final ScriptWork work = new ScriptWork();
     private SharedMemory memory;
     private VectorTransfer transfer;
     private ModelDescription model;
@@ -44,12 +46,13 @@ final class ChannelSession {
     private ChannelSession(ProcessSource source, SocketChannel channel, Watchdog timeout, JsonChannel.Listener listener)
             throws IOException {
         this.source = source;
-        lines = new JsonChannel(
-                channel,
-                source,
-                timeout,
-                (line, same) ->
-                        line.fields().has("copy") ? transfer.onCopy(line.fields()) : listener.onProgress(line, same));
+        lines = new JsonChannel(channel, source, timeout, (line, same) -> {
+            if (line.fields().path("work").isTextual()) {
+                work.onLine(line.fields());
+                return null;
+            }
+            return line.fields().has("copy") ? transfer.onCopy(line.fields()) : listener.onProgress(line, same);
+        });
     }
 
     /** Starts a process, and stops it again if the handshake fails. With {@code first}, also reads the initial parameters. */
@@ -59,13 +62,14 @@ final class ChannelSession {
         timeout.onTraining(false);
         Path privateFolder = Files.createTempDirectory(source.folder(), "laconic-");
         Path file = privateFolder.resolve("vectors");
-        try {
+        try (Work _ = Work.begin("starting " + source)) {
             ChannelSession session =
                     new ChannelSession(source, source.connect(privateFolder, timeout), timeout, listener);
             try {
                 session.begin(setup, file, first);
                 return session;
             } catch (IOException | ProcessGoneException | RuntimeException e) {
+                session.work.end();
                 session.lines.close();
                 throw e;
             }
@@ -125,7 +129,9 @@ final class ChannelSession {
     }
 
     JsonNode ask(Map<String, Object> request, byte[] bytes) throws ProcessGoneException {
-        return lines.ask(request, bytes).fields();
+        try (Work _ = ScriptWork.of(request)) {
+            return lines.ask(request, bytes).fields();
+        }
     }
 
     /** As {@link ModelProcess#ask}, with {@code further} fields added to the request. */
@@ -161,12 +167,16 @@ final class ChannelSession {
         Map<String, Object> end = new LinkedHashMap<>(extraFields);
         end.put("do", "end");
         ask(end, buffers);
-        source.awaitEnd();
+        work.end();
+        try (Work _ = Work.begin("waiting for " + source + " to exit")) {
+            source.awaitEnd();
+        }
         lines.drain(); // A trainer may have evaluated the final model.
     }
 
     /** Closes the channel, and makes the process exit. */
     void close(boolean atOnce) {
+        work.end();
         try (SharedMemory mapped = memory) {
             lines.close();
             if (side != null) {

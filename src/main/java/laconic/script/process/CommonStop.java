@@ -8,6 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import laconic.node.Report;
 import laconic.process.Notice;
+import laconic.process.Work;
 import laconic.script.message.KeptAtStop;
 import laconic.script.message.LoopRequest;
 import laconic.script.worker.CommonCheckpoint;
@@ -82,6 +83,12 @@ final class CommonStop {
      * @return null if nothing is written, and nothing is known to be in the way
      */
     KeptAtStop checkpointAll(boolean hasCheckpoints, boolean hasOwnData, boolean drains, boolean mayRefuse) {
+        try (Work _ = Work.begin("waiting for the workers' checkpoint")) {
+            return keep(hasCheckpoints, hasOwnData, drains, mayRefuse);
+        }
+    }
+
+    private KeptAtStop keep(boolean hasCheckpoints, boolean hasOwnData, boolean drains, boolean mayRefuse) {
         CommonCheckpoint rule = new CommonCheckpoint(hasOwnData || gossips);
         Answers<LoopRequest.Saved> saved =
                 hasCheckpoints ? requestOneRound(drains ? drainRounds() : 0, mayRefuse) : new Answers<>(List.of());
@@ -149,7 +156,7 @@ final class CommonStop {
     }
 
     private static void await(long nanos, CompletableFuture<?> answers) {
-        StopCheckpoint.within(Notice.current().limit(Notice.Wait.COMMON_CHECKPOINT, nanos), answers);
+        Notice.current().await(Notice.Wait.COMMON_CHECKPOINT, Duration.ofNanos(nanos), answers);
     }
 
     /** Returns the time that the mean may take; 0 if the stop has no time for one. The checkpoint matters more. */

@@ -3,6 +3,7 @@ package laconic.script.process;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import laconic.process.Notice;
+import laconic.process.Work;
 import laconic.script.message.RemoteCalls;
 import laconic.script.worker.Loop;
 import laconic.script.worker.Peers;
@@ -32,9 +33,10 @@ final class Departure {
             leaving = true;
             peers.node().ifPresentOrElse(RemoteCalls::wake, this::onLeft);
         });
-        return left.thenCompose(gone -> sent)
+        CompletableFuture<Void> departed = left.thenCompose(gone -> sent)
                 .thenRun(() -> hasDeparted = true)
                 .orTimeout(notice.limit(Notice.Wait.HANDOVER, times.stopNanos()), TimeUnit.NANOSECONDS);
+        return Work.during("handing over", departed);
     }
 
     /** As {@link Loop#isLeaving}. */

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import laconic.node.Plan;
 import laconic.process.Timeouts;
 import laconic.script.choice.RoundSettings;
 import laconic.script.choice.SettingsSchedule;
@@ -17,9 +18,6 @@ final class RoundTimes {
     static final long QUICK_ROUND_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     private static final Duration LAST_TURN_MAX = Duration.ofMinutes(10);
-
-    /** One parameter's residual at 100 Mbit/s, or its checkpoint with Adam's moments at 40 MB/s. */
-    private static final long STOP_NANOS_PER_PARAMETER = 320;
 
     /**
      * The last request for steps.
@@ -98,6 +96,6 @@ final class RoundTimes {
     /** The time-out of a departure or a last checkpoint. */
     long stopNanos() {
         return lastTurn().plus(Timeouts.current().handover()).toNanos()
-                + STOP_NANOS_PER_PARAMETER * machine.begun().join().dimension();
+                + Plan.nanosFor(machine.begun().join().dimension());
     }
 }

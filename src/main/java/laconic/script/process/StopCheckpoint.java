@@ -8,8 +8,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongFunction;
 import laconic.node.Node;
+import laconic.node.Plan;
 import laconic.node.WorkerDisk;
 import laconic.process.Timeouts;
+import laconic.process.Work;
 import laconic.script.message.KeptAtStop;
 import laconic.script.message.LoopRequest;
 import laconic.script.worker.LoopCheckpoints;
@@ -38,7 +40,7 @@ final class StopCheckpoint {
 
     private static final String NOT_STORED = "LACONIC_STATE is empty";
 
-    /** The rounds go on until the machines are dismissed. For so long no regular checkpoint replaces that of the stop. */
+    /** The rounds go on until the machines are dismissed. For so long, and for the time of the model file, no regular checkpoint replaces that of the stop. */
     private static final Duration STAYS = Duration.ofSeconds(30);
 
     /** For each byte of the model a probe writes three, at 40 MB/s. */
@@ -153,7 +155,7 @@ final class StopCheckpoint {
 
     /** Whether the newest checkpoint is that of a stop, and must stay. */
     boolean isFinal() {
-        return agreed != null && System.nanoTime() - agreedNanos < STAYS.toNanos();
+        return agreed != null && System.nanoTime() - agreedNanos < STAYS.toNanos() + Plan.nanosFor(disk.modelBytes / Float.BYTES);
     }
 
     /**
@@ -164,6 +166,7 @@ final class StopCheckpoint {
     synchronized CompletableFuture<KeptAtStop> write(Node node, long timeoutNanos) {
         if (result == null) {
             result = CompletableFuture.supplyAsync(() -> writeNow(node, timeoutNanos), LoopProcesses.THREADS);
+            Work.during("writing the checkpoint", result);
         }
         return result;
     }
@@ -235,9 +238,7 @@ final class StopCheckpoint {
     }
 
     /** Null after a failure or the time-out. */
-    static <T> T within(long nanos, CompletableFuture<T> task) {
-        return task.exceptionally(e -> null)
-                .completeOnTimeout(null, nanos, TimeUnit.NANOSECONDS)
-                .join();
+    private static <T> T within(long nanos, CompletableFuture<T> task) {
+        return Work.within(Duration.ofNanos(nanos), task.exceptionally(e -> null), null).join();
     }
 }

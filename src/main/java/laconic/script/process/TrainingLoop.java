@@ -19,6 +19,7 @@ import laconic.node.event.Devices;
 import laconic.node.event.Gpus;
 import laconic.node.event.Logged;
 import laconic.node.event.RunEvent;
+import laconic.process.Work;
 import laconic.script.channel.DealChannel;
 import laconic.script.channel.ProcessException;
 import laconic.script.choice.Calibration;
@@ -73,6 +74,9 @@ public final class TrainingLoop implements Loop {
     private final Departure departure;
     private final CommonStop commonStop;
 
+    /** Completes at the first request for steps, or at the end. */
+    private final CompletableFuture<Void> firstRound = new CompletableFuture<>();
+
     /** Null until {@link #joinRun}. */
     private volatile Joined joined;
 
@@ -116,6 +120,10 @@ public final class TrainingLoop implements Loop {
     /** Connects the loop to its node, through which it reaches other machines. */
     public Loop joinRun(Node own, RemoteCalls calls, LoopSettings of) {
         peers.connect(calls);
+        calls.watchWith(new Transfers());
+        if (joined == null && !of.returning() && !of.sampled()) {
+            Work.during("waiting for the first round", firstRound);
+        }
         joined = new Joined(own, of);
         script.isRestarted |= of.returning();
         process.fields.putAll(
@@ -265,6 +273,7 @@ public final class TrainingLoop implements Loop {
         if (isReturning() && !hasTrained()) {
             returning.onFirstRequest();
         }
+        firstRound.complete(null);
         times.onRequest(steps, models.round());
         models.onRound(steps.round(), x);
         commonStop.onRequest(steps);
@@ -434,7 +443,7 @@ public final class TrainingLoop implements Loop {
         if (joined.settings().checkpointsAtEnd() && !hasLastState) {
             process.saveState(null);
         }
-        return models.release(rounds, () -> resultFields(rounds))
+        return Work.during("giving the script the final model", models.release(rounds, () -> resultFields(rounds)))
                 .handle((done, e) -> e == null ? "" : e.getCause().getMessage())
                 .thenCompose(this::abort);
     }
@@ -453,6 +462,7 @@ public final class TrainingLoop implements Loop {
     @Override
     public CompletableFuture<ScriptExit> abort(String error) {
         isEnding = true;
+        firstRound.complete(null);
         return stop.close().thenRunAsync(process::close, LoopProcesses.THREADS).thenApply(closed -> {
             output.forward(true);
             ScriptExit exit = script.errors.toExit();

@@ -167,7 +167,7 @@ public final class LoopNode extends NodeWrapper {
     /** A worker that came too late to train or to get the model counts as missing, and does not fail the run. */
     private CompletableFuture<ScriptExit> end(LoopRequest.End request) {
         ending = request;
-        wakeAfter(FINAL_MODEL_NANOS, NO_FINAL_MODEL);
+        wakeAfter(FINAL_MODEL_NANOS + plan.modelNanos(), NO_FINAL_MODEL);
         CompletableFuture<Boolean> model =
                 finalReplica.thenCompose(loop::takeFinalModel).exceptionally(e -> false);
         return model.thenCompose(hasArrived -> awaited(

@@ -77,6 +77,40 @@ class RemoteCallsTest {
         out.sent.clear();
     }
 
+    /** A node answers nothing while it writes 28 GB at 200 MB/s. */
+    @Test
+    void aCallerWaitsForALargeModelsCheckpointButNotForEver() {
+        Plan large = new Plan(
+                HUB, PLAN.randomness(), PLAN.wire(), PLAN.retry(), PLAN.lost(), Plan.nanosFor(7_000_000_000L));
+        begin(new CompletableFuture<>());
+        nodes.set(0, new RemoteCalls(large, 0, 0, null));
+        CompletableFuture<byte[]> ofLarge = nodes.get(0).call(HUB, new LoopRequest.State(new byte[0]));
+        CompletableFuture<byte[]> ofSmall = nodes.get(1).call(HUB, new LoopRequest.State(new byte[0]));
+        run(2 * 140, 1, new Random(1));
+        assertThat(ofSmall).isCompletedWithValue(null);
+        assertThat(ofLarge).isNotDone();
+        run(3600, 1, new Random(1));
+        assertThat(ofLarge).isCompletedWithValue(null);
+    }
+
+    @Test
+    void bothEndsHearOfEachPiece() {
+        begin(CompletableFuture.completedFuture(new byte[(32 << 10) + (1 << 20) + 7]));
+        List<String> heard = new ArrayList<>();
+        nodes.forEach(node -> node.watchWith((_, peer, isSent, index, count, bytes) ->
+                heard.add((isSent ? "to " : "from ") + peer + ": " + index + "/" + count + " " + bytes)));
+        nodes.get(0).call(1, new LoopRequest.State(new byte[0]));
+        run(1, 0, new Random(1));
+        assertThat(heard)
+                .containsExactly(
+                        "to 0: 0/3 32768",
+                        "from 1: 0/3 32768",
+                        "to 0: 1/3 1048576",
+                        "from 1: 1/3 1048576",
+                        "to 0: 2/3 7",
+                        "from 1: 2/3 7");
+    }
+
     @Test
     void aResultArrivesWholeAndIsComputedOnce() {
         int[][] pairs = {{0, 1}, {1, HUB}, {HUB, 0}};

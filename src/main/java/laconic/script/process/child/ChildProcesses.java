@@ -261,9 +261,6 @@ public final class ChildProcesses implements ProcessSource {
         for (int polls = 0;
                 polls < EXIT_POLLS_MAX && idlePolls < IDLE_POLLS_MAX && !endsWithin(EXIT_GRACE_SECONDS);
                 polls++) {
-            if (polls == 0) {
-                LOG.info("waiting for {} to exit", this);
-            }
             long now = activityCounter();
             idlePolls = now == signs ? idlePolls + 1 : 0;
             signs = now;
