@@ -7,10 +7,11 @@ ones take part in rounds without steps until all are there. With each report a w
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator
-from contextlib import contextmanager
+from contextlib import AbstractContextManager, contextmanager
 from functools import partial
 from typing import Any
 
+from laconic import _work
 from laconic._rounds.buffer_rounds import BufferRounds, Occasion
 from laconic._rounds.connection import Connection
 from laconic._rounds.peers import Peers
@@ -136,8 +137,18 @@ class Meetings:
         self._open, self._waiting = "round", {"since": self._connection.round + self._rounds.owed, "leaves": True}
 
     def _send_owed(self, leaving: int) -> None:
-        while self._rounds.owed > leaving and not self._connection.ended:
-            self._rounds.exchange_now()
+        with self._sending() as work:
+            while self._rounds.owed > leaving and not self._connection.ended:
+                self._exchange(work)
+
+    def _sending(self) -> AbstractContextManager[_work.Work]:
+        name = _work.Name.LAST_STEPS if self._open == "end" else _work.Name.BARRIER
+        return _work.doing(name, self._rounds.owed, counts_bytes=False)
+
+    def _exchange(self, work: _work.Work) -> None:
+        self._rounds.exchange_now()
+        if self._rounds.owed:
+            work.add(max(0, work.total - self._rounds.owed - work.done))
 
     def publish(self, round: int) -> None:
         """Publishes whether this worker waits at a meeting. round: the next round that it reports."""
@@ -160,9 +171,7 @@ class Meetings:
             return
         self._waiting = {"since": connection.round + 1, "leaves": leaves, "mark": self.mark}
         while not connection.ended:
-            if rounds.owed:
-                self._waiting["since"] = connection.round + rounds.owed
-            rounds.exchange_now()
+            self._report_all_steps()
             if not rounds.owed:
                 awaited = self._awaited(leaves)
                 if all(_has_arrived(each, connection.round, leaves) for each in awaited) and not self._lacks_steps():
@@ -174,6 +183,17 @@ class Meetings:
                     self.mark = max([self.mark, *(each.get("mark", 0) for each in awaited)])
                     self.surplus = self._position.step - min(steps, default=self._position.step)
                     break
+
+    def _report_all_steps(self) -> None:
+        """Takes part in one round, and in further ones while this worker owes any."""
+        rounds, connection = self._rounds, self._connection
+        with self._sending() as work:
+            while True:
+                if rounds.owed:
+                    self._waiting["since"] = connection.round + rounds.owed
+                self._exchange(work)
+                if not rounds.owed or connection.ended:
+                    return
 
     def _lacks_steps(self) -> bool:
         """Whether a worker has not reported the last round, and had not come here with all its steps before."""
