@@ -23,12 +23,13 @@ from collections.abc import Sequence
 from contextlib import ExitStack
 from pathlib import Path
 
-from phases import usage
 from rig import pairs
 from rig.launcher import token_in
 from rig.loopback import free_ports
 from rig.paths import LACONIC, PACKAGE
 from rig.user import Command
+
+from phases import usage
 
 SCRIPT = Path(__file__).with_name("standin.py")
 LINK_MBIT = 100

@@ -83,7 +83,7 @@ public final class ExperimentKeys {
             "coordinates that are compressed at a time, to save memory; by default " + ScriptSetup.RANGE
                     + " for a script's model of more than ten million parameters, else all. At most "
                     + ScriptSetup.RANGES_MAX
-                    + " ranges");
+                    + " ranges, so the default grows above 4.3 billion");
     static final Key<Long> FRAGMENTS = Key.optional(
             "fragments",
             LocalConfig.orWord(
