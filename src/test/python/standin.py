@@ -56,6 +56,8 @@ class Worker:
         self.waited = 0  # for how many other calls its screen's call has waited; infinite for any other call
         self.slots = self.vector = b""  # the shared memory, once the script has described its model
         self.kept = []  # the rounds of the checkpoints beside which its state is on the disk
+        self.first = None  # the initial model, if this worker has sent it
+        self.loads = 0  # how often it has begun to read a whole model
         self.base = None  # of a loop that merges: the next merge adds the common model minus this vector
         self._folder = tempfile.TemporaryDirectory(dir="/tmp")  # A socket's path must be short.
         self.file = f"{self._folder.name}/vectors"
@@ -118,6 +120,7 @@ class Worker:
         slot = self.slots[index % 2][: len(self.vector[where])]
         if what == "read":
             slot[:] = self.run.x[where]
+            self.loads += index == 0
         else:
             self.first[where] = slot
         self.send({})
@@ -140,6 +143,7 @@ class Worker:
             "delay": run.delay,
             "merge": merges,
             "residual": run.fragments > 0,
+            "at_start": run.x is self.first,
             **fields,
         }
 

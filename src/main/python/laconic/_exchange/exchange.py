@@ -58,6 +58,7 @@ class Exchange:
         self.vector = torch.empty(0)
         self.merges = False  # whether the worker keeps its own model; else each answer replaces the model
         self.gradients: Gradients | None = None  # only for a loop that reports gradients
+        self.is_as_sent = False  # whether the JVM has got the parameters, and no model has been loaded since
         self.is_finite = True  # of all that this process has written for the last report
         self._rounding_errors: dict[int, torch.Tensor] = {}
         """The rounding errors of parameters that are narrower than the vector.
@@ -254,6 +255,27 @@ class Exchange:
     def _room(self, uses_gpus: bool = True) -> Room:
         return Room(self.trained.devices() if uses_gpus else (), is_alone=not self.trained.is_sharded)
 
+    def begin_as_sent(self) -> bool:
+        """Does what `restart` would do with the model that this worker has sent. False if that needs a load."""
+        trained = self.trained
+        is_exact = self.vector.dtype == torch.float64 or not trained.has_float64
+        is_as_sent, self.is_as_sent = self.is_as_sent, False
+        if not (is_as_sent and self.merges and is_exact):
+            return False
+        if not all(trained.on_holders(lambda: all(trained.is_first_holder))):
+            return False
+        trained.on_holders(self._make_rounding_errors)
+        if group.current.size > 1:
+            with self.copies.following(trained.whole):
+                self._share(trained.whole)
+        return True
+
+    def _make_rounding_errors(self) -> None:
+        """They exist from the first step on, because the first steps show how much memory is free."""
+        for parameter, tensor in enumerate(self.trained.tensors()):
+            if tensor.element_size() < self.vector.element_size():
+                additions.errors_of(self._rounding_errors, parameter, tensor)
+
     def _take(self, take: OnPiece, observer: OnPiece | None) -> None:
         def take_all() -> None:
             for whole in self.common():
@@ -262,7 +284,7 @@ class Exchange:
                 if observer:
                     observer(*whole)
 
-        self._is_reported = False
+        self._is_reported = self.is_as_sent = False
         self.trained.reshard()
         self.trained.on_holders(take_all)
 

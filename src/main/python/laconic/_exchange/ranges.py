@@ -83,15 +83,17 @@ class Ranges:
                 self._wait()
                 raise
 
-    def send(self) -> None:
-        """Sends the parameters to the JVM."""
-        self._trained.on_holders(self._send)
+    def send(self, observer: Callable[[Piece, torch.Tensor], None]) -> None:
+        """Sends the parameters to the JVM. observer: gets each piece of the unsharded model."""
+        self._trained.on_holders(lambda: self._send(observer))
 
-    def _send(self) -> None:
+    def _send(self, observer: Callable[[Piece, torch.Tensor], None]) -> None:
         for index in range(self._count):
             self._wait(1)
             for piece, shared in self._trained.own_parts(self._pieces(index)):
                 if self._trained.is_first_holder[piece.parameter]:
                     shared.copy_(self._trained.values(piece))
             self._copy("write", index)
+            for whole in self._pieces(index):
+                observer(*whole)
         self._wait()

@@ -52,7 +52,7 @@ class Answers:
         ranges, common, recovery = self._tensors.ranges, self._parts.common, self._parts.recovery
         return {
             "widen": lambda _: ranges.widen(),
-            "start": lambda _: ranges.send(),
+            "start": lambda _: self._parts.rounds.send_start(ranges.send),
             "look": common.evaluation,
             "export": common.export,
             "keep": self._keep,

@@ -98,6 +98,7 @@ class Rounds:
         self.ahead = False  # whether the loop has reported a round, and not merged its answer
         self.residual_check: ResidualCheck | None = None
         """None unless the model has the residual, and this process began with the run."""
+        self._initial_sample = ResidualCheck(exchange.trained.size)
         self._request: Request = {}
         self._has_common = False  # whether `take_common` came after the last step
         self._logged: Numbers = {}
@@ -106,10 +107,15 @@ class Rounds:
         self._reported_at = time.monotonic()
         self._timer, self._wait_budget = RoundTimer(), WaitBudget()
 
+    def send_start(self, send: Callable[[OnPiece], None]) -> None:
+        """Gives the JVM the initial model, as with `Ranges.send`."""
+        send(self._initial_sample.see_initial)
+        self._exchange.is_as_sent = True
+
     def begin(self, request: Request) -> None:
         """Opens this process's first round."""
         if request["residual"] and not request.get("gossip") and self._connection.round == self._connection.first_round:
-            self.residual_check = group.current.on_leader(lambda: ResidualCheck(self._exchange.trained.size))
+            self.residual_check = group.current.on_leader(lambda: self._initial_sample)
         self.turn = _turn(request)
         # A returning worker may report a round before its first step. Its wait so far was no training.
         self.start_clock()
@@ -425,7 +431,7 @@ class Rounds:
                 self._exchange.merge(
                     changed, request["report"] if may_report and self.taken >= self.steps else (), bits
                 )
-            else:
+            elif not (request.get("at_start") and self._exchange.begin_as_sent()):
                 self._exchange.restart(observer=observer)
 
     def preserving_own_model(self) -> AbstractContextManager[None]:
