@@ -8,16 +8,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.OptionalDouble;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import laconic.compress.Compressor;
 import laconic.compress.Wire;
 import laconic.math.ModelLayer;
-import laconic.math.SeededRandomness;
 import laconic.math.StartVector;
 import laconic.objective.Problem;
 import laconic.objective.RemoteObjective;
@@ -32,8 +29,8 @@ import laconic.script.process.ModelProcesses;
 import laconic.script.process.ScriptEvaluator;
 import laconic.script.process.ScriptModel;
 import laconic.script.process.ScriptSetup;
+import laconic.script.process.StoredStart;
 import laconic.script.vector.Precision;
-import laconic.script.vector.StoredVector;
 
 /** Defines the problem type {@code process}, whose model comes from a user's script: declares its keys and starts the script. */
 public final class ProcessProblem {
@@ -176,7 +173,7 @@ public final class ProcessProblem {
         if (!Files.isRegularFile(source) && !script.arguments().isEmpty()) {
             throw s.place(ARGUMENTS).refuse("are for a script; " + script.file() + " is a process that has begun");
         }
-        ModelProcesses processes = started(script, s, given);
+        ModelProcesses processes = started(script, s, given, known);
         try {
             ModelDescription model = processes.begun().join();
             String name =
@@ -189,22 +186,16 @@ public final class ProcessProblem {
                 throw s.place(FLOAT64)
                         .refuse("= true needs precision.wire = float64, and a training loop with a float64 parameter");
             }
-            String digest = digest(model, model.start());
+            String digest = model.digestWith(model.start());
             String configured = s.get(SampleKeys.DATA_DIGEST);
             // Releases up to f44fc60b have stored each matrix of a stack as one row.
             List<ModelLayer> layers =
                     !loop || texts(model.layers()).equals(s.get(LAYERS)) ? model.layers() : model.unstacked();
             checkLayers(s, texts(layers));
             checkOwnData(s, model.ownData());
-            if (loop && configured != null && !configured.equals(digest)) {
-                Predicate<StoredVector> isRunsStart =
-                        start -> digest(model, start).equals(configured);
-                if (!given.scripts().workers().isEmpty()) {
-                    processes.requireStart(isRunsStart);
-                    digest = configured;
-                } else if (processes.restoreStart(isRunsStart)) {
-                    digest = configured;
-                }
+            if (loop && configured != null && !configured.equals(digest) && !given.scripts().workers().isEmpty()) {
+                processes.requireStart(configured);
+                digest = configured;
             }
             boolean keepsDirectory = script.module() != null && !given.scripts().closed();
             Settings found = s.with(SCRIPT, name, null)
@@ -254,7 +245,8 @@ public final class ProcessProblem {
         return earlier != null && Files.isDirectory(earlier) ? script.in(earlier) : script;
     }
 
-    private static ModelProcesses started(Script script, Settings s, Problems.Given given) {
+    /** @param dimension of a run that has begun, else 0 */
+    private static ModelProcesses started(Script script, Settings s, Problems.Given given, long dimension) {
         // A run with layers but without the key has begun in float32, perhaps with an earlier release.
         boolean float64 = s.get(FLOAT64) == null ? s.get(LAYERS) == null : s.get(FLOAT64);
         // A loop with a closure needs no local steps.
@@ -272,13 +264,20 @@ public final class ProcessProblem {
         if (gpus != null && !gpus.matches("[1-9][0-9]?")) {
             throw new BadInputException(Script.GPUS + " = " + gpus + " is not allowed; it takes a number from 1 to 99");
         }
+        String digest = s.get(SampleKeys.DATA_DIGEST);
+        Precision precision = Boolean.TRUE.equals(s.get(FLOAT64)) ? Precision.FLOAT64 : Precision.FLOAT32;
+        StoredStart start = new StoredStart(
+                given.scripts().startFolder(),
+                setup.range(),
+                digest == null || dimension == 0 ? null : new StoredStart.Expected(digest, dimension, precision));
         try {
             return new ModelProcesses(
                     script,
                     setup,
                     s.intOr(PROCESSES, 0),
                     timeout,
-                    given.scripts().workers());
+                    given.scripts().workers(),
+                    start);
         } catch (IOException e) {
             throw s.place(SCRIPT).refuse("= " + s.get(SCRIPT) + " cannot be run: " + e);
         }
@@ -325,12 +324,6 @@ public final class ProcessProblem {
             offset += layer.size();
         }
         return layers;
-    }
-
-    /** A hash of the model, its initial parameters and the data, which members compare. */
-    private static String digest(ModelDescription model, StoredVector start) {
-        return HexFormat.of()
-                .toHexDigits(SeededRandomness.mix(start.digest()) + HexFormat.fromHexDigitsToLong(model.digest()));
     }
 
     private static String about(ModelDescription model) {

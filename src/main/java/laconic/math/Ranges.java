@@ -44,6 +44,25 @@ public final class Ranges {
         return bounds[ranges.length];
     }
 
+    /** Whether all coordinates are 0.0. */
+    public boolean isZero() {
+        float[] block = new float[StateVector.BLOCK];
+        float[] zeros = new float[StateVector.BLOCK];
+        for (StateVector range : ranges) {
+            if (!range.isPacked() && Arrays.stream(range.doubles()).anyMatch(value -> value != 0)) {
+                return false;
+            }
+            for (int from = 0; range.isPacked() && from < range.length(); from += block.length) {
+                int count = Math.min(block.length, range.length() - from);
+                range.read(from, count, block, 0);
+                if (!Arrays.equals(block, 0, count, zeros, 0, count)) {
+                    return false;
+                }
+            }
+        }
+        return true;
+    }
+
     public boolean isPacked() {
         return ranges[0].isPacked();
     }

@@ -15,6 +15,7 @@ import java.util.function.UnaryOperator;
  * @param output the file to which the scripts' output is appended; null for a temporary file
  * @param workers the workers of this machine; empty for all
  * @param replacement gives the script that runs in place of a named one
+ * @param startFolder the run's folder with the initial model of a training loop. Before a run has one, a folder on the same disk. Null for none
  */
 public record Scripts(
         List<String> python,
@@ -22,20 +23,30 @@ public record Scripts(
         boolean closed,
         Path output,
         List<Integer> workers,
-        UnaryOperator<Script> replacement) {
+        UnaryOperator<Script> replacement,
+        Path startFolder) {
 
     public Scripts(List<String> python, Path directory, boolean closed, Path output) {
-        this(python, directory, closed, output, List.of(), UnaryOperator.identity());
+        this(python, directory, closed, output, List.of(), UnaryOperator.identity(), statesBeside(output));
+    }
+
+    private static Path statesBeside(Path output) {
+        return output == null ? null : output.resolveSibling(Script.STATES);
+    }
+
+    /** A copy with this {@link #startFolder}. Null changes nothing. */
+    public Scripts keepingStartIn(Path folder) {
+        return folder == null ? this : new Scripts(python, directory, closed, output, workers, replacement, folder);
     }
 
     /** A copy for a machine that has only these workers, in ascending order. */
     public Scripts forWorkers(List<Integer> numbers) {
-        return new Scripts(python, directory, closed, output, numbers, replacement);
+        return new Scripts(python, directory, closed, output, numbers, replacement, startFolder);
     }
 
     /** A copy that passes each script through {@code named}, so that this machine's own command can replace it. */
     public Scripts replacing(UnaryOperator<Script> named) {
-        return new Scripts(python, directory, closed, output, workers, named);
+        return new Scripts(python, directory, closed, output, workers, named, startFolder);
     }
 
     /** A copy whose training loops outlive SIGTERM for a while, as {@link laconic.script.process.TrainingLoop#depart} needs it. */
@@ -63,7 +74,7 @@ public record Scripts(
 
     /** A copy whose scripts print to this file. */
     public Scripts printingTo(Path file) {
-        return new Scripts(python, directory, closed, file, workers, replacement);
+        return new Scripts(python, directory, closed, file, workers, replacement, statesBeside(file));
     }
 
     public Script script(String name, List<String> arguments) {

@@ -30,12 +30,16 @@ public final class OpenFile implements Chunks.Spool {
     private final List<Chunks.Chunk> appended = new ArrayList<>();
     private long end;
 
-    private OpenFile(FileChannel channel) {
+    /** Null for the temporary folder, and for a file that is only read. */
+    private final Path folder;
+
+    OpenFile(FileChannel channel, Path folder) {
         this.channel = channel;
+        this.folder = folder;
     }
 
     public static OpenFile of(Path file) throws IOException {
-        return new OpenFile(FileChannel.open(file, StandardOpenOption.READ));
+        return new OpenFile(FileChannel.open(file, StandardOpenOption.READ), null);
     }
 
     /** An empty file in the temporary folder. It has no name, so no kill leaves it behind. */
@@ -43,7 +47,7 @@ public final class OpenFile implements Chunks.Spool {
         try {
             Path file = Files.createTempFile(TemporaryFolder.onDisk(), "", "");
             try {
-                return new OpenFile(FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE));
+                return new OpenFile(FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE), null);
             } finally {
                 Files.delete(file);
             }
@@ -72,25 +76,22 @@ public final class OpenFile implements Chunks.Spool {
         }
     }
 
-    /** Writes the rest of a buffer. */
-    void write(long position, ByteBuffer bytes) {
+    /** Writes the rest of a buffer. Several threads may write at once. */
+    public void write(long position, ByteBuffer bytes) {
         try {
             for (long at = position; bytes.hasRemaining(); ) {
                 at += channel.write(bytes, at);
             }
         } catch (IOException e) {
-            throw new UncheckedIOException(noRoom(e));
+            throw new UncheckedIOException(
+                    folder == null
+                            ? noRoom(e)
+                            : new IOException(folder + " cannot take the model (" + e.getMessage() + ")", e));
         }
     }
 
-    /**
-     * Frees a temporary file that gets no more bytes, and reads an equal file from now on. Does nothing if that file is on another disk,
-     * which may be slow or may hang.
-     */
+    /** Frees a temporary file that gets no more bytes, and reads an equal file from now on. */
     public void replaceBy(Path equal) throws IOException {
-        if (!Files.getFileStore(equal).equals(Files.getFileStore(TemporaryFolder.onDisk()))) {
-            return;
-        }
         FileChannel opened = FileChannel.open(equal, StandardOpenOption.READ);
         FileChannel replaced = channel;
         replacing.writeLock().lock();
@@ -99,7 +100,7 @@ public final class OpenFile implements Chunks.Spool {
         replaced.close();
     }
 
-    void close() {
+    public void close() {
         try {
             channel.close();
         } catch (IOException e) {

@@ -22,6 +22,7 @@ import laconic.process.PageKey;
 import laconic.report.metrics.RunOutline;
 import laconic.store.RunHead;
 import laconic.store.RunLog;
+import laconic.store.WorkerFolders;
 
 /**
  * An experiment assembled for execution on one machine: the factory of its nodes, and the facts that a cluster needs to deploy them.
@@ -51,8 +52,8 @@ public record Program(
         /** @throws Exception if this machine cannot run the experiment; the user sees the one-sentence message */
         Program assemble(String experiment) throws Exception;
 
-        /** Builds the program for a member that hosts these nodes, with their state in a folder. The supplier returns null if it cannot create one. */
-        default Program assemble(String experiment, List<Integer> nodes, Supplier<Path> folder) throws Exception {
+        /** Builds the program for a member that hosts these nodes, with their state in the session's folder. */
+        default Program assemble(String experiment, List<Integer> nodes, WorkerFolders folders, long session) throws Exception {
             return assemble(experiment);
         }
 

@@ -291,7 +291,7 @@ final class MemberActor extends AbstractBehavior<Commands.Member>
     private Prepared prepared(Control.Host host) {
         Program program;
         try {
-            program = assembler.assemble(host.experiment(), host.slots(), () -> folders.of(host.session()));
+            program = assembler.assemble(host.experiment(), host.slots(), folders, host.session());
         } catch (Exception e) {
             return Prepared.declined(host, e.getMessage() == null ? e.toString() : e.getMessage());
         }

@@ -269,7 +269,7 @@ public record MemberConfig(
                                 : -1,
                         Duration.ofNanos(settings.get(SERVER_TIMEOUT)),
                         workers(settings)),
-                scripts(settings.get(PROCESS)),
+                scripts(settings.get(PROCESS), workers(settings)),
                 akka(settings),
                 null);
     }
@@ -281,7 +281,7 @@ public record MemberConfig(
         return settings.given(STATE) ? WorkerFolders.in(Path.of(settings.get(STATE))) : WorkerFolders.ofUser();
     }
 
-    private static Scripts scripts(Settings process) {
+    private static Scripts scripts(Settings process, WorkerFolders folders) {
         String directory = process.get(SCRIPTS);
         if (directory.isBlank()) {
             return null;
@@ -289,7 +289,7 @@ public record MemberConfig(
         if (!Files.isDirectory(Path.of(directory))) {
             throw process.place(SCRIPTS).refuse("= " + directory + " is no directory on this machine");
         }
-        return Scripts.only(process.get(PYTHON), Path.of(directory));
+        return Scripts.only(process.get(PYTHON), Path.of(directory)).keepingStartIn(folders.root());
     }
 
     private static Metrics metrics(Settings metrics) {

@@ -26,6 +26,7 @@ import laconic.node.ScriptQuestion;
 import laconic.process.Scripts;
 import laconic.report.Recorder;
 import laconic.report.metrics.RunOutline;
+import laconic.store.WorkerFolders;
 
 /**
  * Assembles submitted experiments on a cluster member. Data files are searched at the given path, then by name in the member's working
@@ -46,7 +47,7 @@ public class ClusterProgram implements Program.Assembler {
     private final Scripts scripts;
     private final Optional<Endpoint> endpoint;
     private final LocalClient localClient = new LocalClient();
-    private final EarlyScript early = new EarlyScript(this::ownTrial, this::isPermanent);
+    private final EarlyScript early = new EarlyScript((text, nodes) -> ownTrial(text, nodes, null), this::isPermanent);
     private volatile Optional<Supplier<String>> jobPage = Optional.empty();
 
     /**
@@ -91,9 +92,13 @@ public class ClusterProgram implements Program.Assembler {
         return localClient;
     }
 
-    /** Starts the script, and reads the data. */
-    protected Trial ownTrial(String text, List<Integer> nodes) {
-        return trial(text, nodes);
+    /**
+     * Starts the script, and reads the data.
+     *
+     * @param folder the run's, which need not exist; null for none, and before the run
+     */
+    protected Trial ownTrial(String text, List<Integer> nodes, Path folder) {
+        return trial(text, nodes, folder);
     }
 
     /** As {@link EarlyScript#close}. */
@@ -102,7 +107,7 @@ public class ClusterProgram implements Program.Assembler {
     }
 
     /** Error messages omit the line number: it refers to the completed text, which the author has never seen. */
-    private Trial trial(String text, List<Integer> nodes) {
+    private Trial trial(String text, List<Integer> nodes, Path folder) {
         Path here = Path.of("").toAbsolutePath();
         try {
             ScriptQuestion question = ScriptQuestion.parse(text);
@@ -113,7 +118,7 @@ public class ClusterProgram implements Program.Assembler {
                 throw new BadInputException(
                         "it runs no scripts; process { scripts = DIR } in its file, or LACONIC_SCRIPTS, names those that it may");
             }
-            return Trial.ofEither(experiment, ifServed, hosts && scripts != null ? scripts.forWorkers(nodes) : null);
+            return Trial.ofEither(experiment, ifServed, hosts && scripts != null ? scripts.forWorkers(nodes).keepingStartIn(folder) : null);
         } catch (BadInputException e) {
             String reason = e.place() == null ? e.getMessage() : e.place().before(e.rest());
             boolean lacksFile = Stream.<Throwable>iterate(e, Objects::nonNull, Throwable::getCause)
@@ -136,7 +141,7 @@ public class ClusterProgram implements Program.Assembler {
 
     @Override
     public void write(String text, Program.Replay reports, Path directory) throws IOException {
-        try (Trial trial = trial(text, List.of())) {
+        try (Trial trial = trial(text, List.of(), null)) {
             Recorder recorder = new Recorder(directory, trial);
             reports.forEach(recorder);
             recorder.close("nothing was left to happen");
@@ -145,13 +150,15 @@ public class ClusterProgram implements Program.Assembler {
 
     @Override
     public Program assemble(String text) {
-        return assemble(text, List.of(), () -> null);
+        return assemble(text, List.of(), WorkerFolders.NONE, 0);
     }
 
     @Override
-    public Program assemble(String text, List<Integer> nodes, Supplier<Path> folder) {
+    public Program assemble(String text, List<Integer> nodes, WorkerFolders folders, long session) {
         checkAnnounced(text);
-        Trial stateless = storing(early.trialFor(text, nodes), folder);
+        Supplier<Path> folder = () -> folders.of(session);
+        Trial stateless = storing(
+                early.trialFor(text, nodes).orElseGet(() -> ownTrial(text, nodes, folders.path(session))), folder);
         Trial trial = persistent ? stateless.withLog() : stateless;
         try {
             prepare(trial, text, nodes, folder);

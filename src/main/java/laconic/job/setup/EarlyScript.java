@@ -1,6 +1,7 @@
 package laconic.job.setup;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -98,8 +99,8 @@ final class EarlyScript {
         }
     }
 
-    /** The waiting trial if it serves the first of these nodes; else a new one. */
-    Trial trialFor(String text, List<Integer> nodes) {
+    /** The waiting trial if it serves the first of these nodes. */
+    Optional<Trial> trialFor(String text, List<Integer> nodes) {
         synchronized (start) {
             hasNodes = true;
         }
@@ -107,9 +108,9 @@ final class EarlyScript {
         if (taken != null
                 && nodes.get(0) == taken.worker
                 && ResumeOverrides.hash(taken.trial.experiment().text()).equals(ResumeOverrides.hash(text))) {
-            return taken.trial;
+            return Optional.of(taken.trial);
         }
         close(taken);
-        return trials.apply(text, nodes);
+        return Optional.empty();
     }
 }

@@ -16,6 +16,7 @@ import laconic.network.routing.WorkerEndpoint;
 import laconic.process.Script;
 import laconic.process.Scripts;
 import laconic.store.RunRecord;
+import laconic.store.WorkerFolders;
 
 /**
  * A command's training, checked on this machine. Every role begins with it.
@@ -97,8 +98,10 @@ public record JoinSetup(
     }
 
     /** The scripts of this machine's workers; null for none. */
-    public Scripts scripts(Map<String, String> variables) {
-        return check.scripts() == null ? null : check.scripts().departing().with(variables);
+    public Scripts scripts(Map<String, String> variables, WorkerFolders folders) {
+        return check.scripts() == null
+                ? null
+                : check.scripts().departing().with(variables).keepingStartIn(folders.root());
     }
 
     /** Empty for an experiment without a script. */

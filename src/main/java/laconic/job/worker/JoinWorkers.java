@@ -85,7 +85,7 @@ public final class JoinWorkers extends ClusterProgram {
     private volatile Optional<Kept> kept = Optional.empty();
 
     public JoinWorkers(JoinSetup setup, JoinMembers members, Setting setting) {
-        super(true, false, setup.scripts(setting.variables), members.endpoint());
+        super(true, false, setup.scripts(setting.variables, members.worker().recovery().workers()), members.endpoint());
         this.setup = setup;
         this.members = members;
         this.setting = setting;
@@ -117,9 +117,9 @@ public final class JoinWorkers extends ClusterProgram {
     }
 
     @Override
-    protected Trial ownTrial(String text, List<Integer> nodes) {
+    protected Trial ownTrial(String text, List<Integer> nodes, Path folder) {
         try {
-            return super.ownTrial(text, nodes);
+            return super.ownTrial(text, nodes, folder);
         } catch (BadInputException e) {
             withdraw(e);
             throw e;

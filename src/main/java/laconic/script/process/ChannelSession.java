@@ -19,6 +19,7 @@ import laconic.script.channel.Watchdog;
 import laconic.script.vector.Parameters;
 import laconic.script.vector.Precision;
 import laconic.script.vector.SharedMemory;
+import laconic.script.vector.StoredVector;
 
 /** The connection to one script process, from handshake to close: its JSON channel, its shared memory and its model's description. */
 final class ChannelSession {
@@ -55,9 +56,9 @@ final class ChannelSession {
         });
     }
 
-    /** Starts a process, and stops it again if the handshake fails. With {@code first}, also reads the initial parameters. */
+    /** Starts a process, and stops it again if the handshake fails. Unless {@code first} is null, also gets the initial parameters. */
     static ChannelSession open(
-            ProcessSource source, ScriptSetup setup, Watchdog timeout, JsonChannel.Listener listener, boolean first)
+            ProcessSource source, ScriptSetup setup, Watchdog timeout, JsonChannel.Listener listener, StoredStart first)
             throws IOException, ProcessGoneException {
         timeout.onTraining(false);
         Path privateFolder = Files.createTempDirectory(source.folder(), "laconic-");
@@ -84,7 +85,7 @@ final class ChannelSession {
         }
     }
 
-    private void begin(ScriptSetup setup, Path file, boolean first) throws IOException, ProcessGoneException {
+    private void begin(ScriptSetup setup, Path file, StoredStart first) throws IOException, ProcessGoneException {
         Map<String, Object> begin = new LinkedHashMap<>();
         begin.put("do", "begin");
         begin.put("protocol", PROTOCOL);
@@ -117,11 +118,21 @@ final class ChannelSession {
         memory = new SharedMemory(file, range > 0 ? 2L * range : 2 * dimension + state, precision);
         transfer = range > 0
                 ? new VectorTransfer.ByRanges(memory, dimension, range, precision)
-                : new VectorTransfer.Whole(
-                        memory, (int) dimension, (int) Math.max(setup.range(), dimension / ScriptSetup.RANGES_MAX));
-        model = ModelDescription.of(begun, precision, first ? transfer.start(this) : null);
+                : new VectorTransfer.Whole(memory, (int) dimension);
+        model = ModelDescription.of(begun, precision, first == null ? null : start(first, begun, setup, precision));
         side = begun.path(SIDE).asBoolean() ? new SideChannel(file.resolveSibling(SIDE)) : null;
         deals = Files.exists(file.resolveSibling(DEALS)) ? new DealChannel(file.resolveSibling(DEALS)) : null;
+    }
+
+    /** The run's stored initial model, or else the process's own. */
+    private StoredVector start(StoredStart disk, JsonNode begun, ScriptSetup setup, Precision precision)
+            throws ProcessGoneException {
+        long dimension = begun.get("dimension").longValue();
+        if (!begun.path("loop").asBoolean()) {
+            return transfer.start(this, new StoredVector(dimension, setup.range(), precision));
+        }
+        StoredVector stored = disk.find(begun.get("digest").textValue(), dimension, precision);
+        return stored != null ? stored : transfer.start(this, disk.create(dimension, precision));
     }
 
     ModelDescription model() {

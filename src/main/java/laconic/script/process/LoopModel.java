@@ -81,6 +81,9 @@ final class LoopModel extends WorkerModel<LoopModel.Result> {
             processes.storeStart(folder);
         }
         Map<String, Object> fields = new HashMap<>(vector.prepare(round, x, z));
+        if (plan.merges() && !processes.loop(worker).hasTrained() && processes.isOwnStart() && z.isZero()) {
+            fields.put("at_start", true);
+        }
         fields.put("delay", plan.delay());
         fields.put("gossip", plan.gossips());
         fields.put("screen", plan.measuresRounds());

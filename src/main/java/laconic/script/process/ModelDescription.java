@@ -2,10 +2,12 @@ package laconic.script.process;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.OptionalDouble;
 import java.util.stream.DoubleStream;
 import laconic.math.ModelLayer;
+import laconic.math.SeededRandomness;
 import laconic.node.event.Devices.Device;
 import laconic.script.vector.Precision;
 import laconic.script.vector.StoredVector;
@@ -20,7 +22,7 @@ import laconic.script.vector.StoredVector;
  * @param state how many numbers besides x a worker carries from one step to the next
  * @param digest a hash of the layers, the shares and a few rows of data, by which members compare their models
  * @param software the framework and its version
- * @param start x⁰; null except for the first process of a JVM
+ * @param start the run's stored x⁰, or else the script's; null except for the first process of a JVM
  * @param loop whether the script has its own training loop. Its replies then depend on its state, and it evaluates the model itself
  * @param ends whether that loop ends by itself, as after some epochs
  * @param evaluates false for a loop without a function {@code evaluate}
@@ -63,6 +65,16 @@ public record ModelDescription(
 
     /** A tensor of three dimensions is taken for a convolution if its last one is no longer than this. */
     private static final int KERNEL_MAX = 31;
+
+    /** A hash of the model, of initial parameters and of the data, which members compare. */
+    public String digestWith(StoredVector initial) {
+        return digest(digest, initial);
+    }
+
+    static String digest(String ofModel, StoredVector initial) {
+        return HexFormat.of()
+                .toHexDigits(SeededRandomness.mix(initial.digest()) + HexFormat.fromHexDigitsToLong(ofModel));
+    }
 
     /** Whether a process with the other model may replace this one's process. */
     boolean isCompatibleWith(ModelDescription other) {

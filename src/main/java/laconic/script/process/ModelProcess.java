@@ -65,8 +65,17 @@ public final class ModelProcess implements AutoCloseable {
     private volatile CompletableFuture<Void> closed;
     private int threads;
 
-    /** Fails to start if the process's model differs from {@code model}, unless that is null. */
-    ModelProcess(ProcessSource source, ScriptSetup setup, Duration timeout, boolean loop, ModelDescription model)
+    /**
+     * @param model the process fails to start with another one; null for any
+     * @param start takes the initial model; null if that is not needed
+     */
+    ModelProcess(
+            ProcessSource source,
+            ScriptSetup setup,
+            Duration timeout,
+            boolean loop,
+            ModelDescription model,
+            StoredStart start)
             throws IOException {
         this.source = source;
         this.setup = setup;
@@ -79,16 +88,20 @@ public final class ModelProcess implements AutoCloseable {
             requestThread = made;
             return made;
         });
-        begun = CompletableFuture.supplyAsync(() -> begin(model), thread);
+        begun = CompletableFuture.supplyAsync(() -> begin(model, start), thread);
     }
 
     public static ModelProcess start(Script script, ScriptSetup setup, Duration timeout) throws IOException {
-        return new ModelProcess(new ChildProcesses(script), setup, timeout, false, null);
+        return new ModelProcess(new ChildProcesses(script), setup, timeout, false, null, inTemporary(setup));
     }
 
     /** Connects to a process that listens on a named socket. The user starts and stops it. */
     public static ModelProcess attach(Path socket, ScriptSetup setup, Duration timeout) throws IOException {
-        return new ModelProcess(new AttachedProcess(socket), setup, timeout, false, null);
+        return new ModelProcess(new AttachedProcess(socket), setup, timeout, false, null, inTemporary(setup));
+    }
+
+    static StoredStart inTemporary(ScriptSetup setup) {
+        return new StoredStart(null, setup.range(), null);
     }
 
     /** Completes with the model's description after the handshake. A failed start is retried only if the process was killed. */
@@ -186,9 +199,9 @@ public final class ModelProcess implements AutoCloseable {
         }
     }
 
-    private ModelDescription begin(ModelDescription expected) {
+    private ModelDescription begin(ModelDescription expected, StoredStart start) {
         try {
-            ModelDescription model = open(expected == null);
+            ModelDescription model = open(start);
             String difference = expected == null ? null : expected.difference(model);
             if (difference != null) {
                 disconnect(false);
@@ -206,7 +219,7 @@ public final class ModelProcess implements AutoCloseable {
         }
     }
 
-    private ModelDescription open(boolean first) {
+    private ModelDescription open(StoredStart first) {
         for (int attempt = 0; true; attempt++) {
             try {
                 session = ChannelSession.open(source, setup, timeout, requests, first);
@@ -263,7 +276,7 @@ public final class ModelProcess implements AutoCloseable {
         if (!errors.hasExitedEarly()) {
             published.onRestart();
         }
-        ChannelSession again = ChannelSession.open(source, setup, timeout, requests, false);
+        ChannelSession again = ChannelSession.open(source, setup, timeout, requests, null);
         if (threads > 0) {
             again.limitThreads(threads);
         }

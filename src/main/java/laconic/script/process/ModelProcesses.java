@@ -14,7 +14,6 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntFunction;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import laconic.process.Script;
 import laconic.script.channel.ProcessException;
@@ -45,6 +44,7 @@ public final class ModelProcesses implements AutoCloseable {
     private final ProcessLauncher launcher;
     private final int maxProcesses;
     private final ModelProcess first;
+    private final StoredStart startOnDisk;
     private final TreeSet<Integer> workers = new TreeSet<>();
     private final Map<Integer, LoopVector> vectors = new HashMap<>();
     private final Map<Integer, CompletableFuture<Void>> firstSteps = new ConcurrentHashMap<>();
@@ -57,8 +57,8 @@ public final class ModelProcesses implements AutoCloseable {
     private volatile boolean leavesIfRefused;
     private volatile boolean leavesIfUnfit;
     private volatile Backend kind;
-    /** Tests whether a vector is the run's initial model; null if the first process has that model. */
-    private volatile Predicate<StoredVector> isStart;
+    /** The run's digest, if another worker must send the initial model; else null. */
+    private volatile String requiredDigest;
 
     private volatile StoredVector runStart;
 
@@ -75,12 +75,24 @@ public final class ModelProcesses implements AutoCloseable {
     public ModelProcesses(
             Script script, ScriptSetup setup, int maxProcesses, Duration timeout, List<Integer> localWorkers)
             throws IOException {
+        this(script, setup, maxProcesses, timeout, localWorkers, ModelProcess.inTemporary(setup));
+    }
+
+    public ModelProcesses(
+            Script script,
+            ScriptSetup setup,
+            int maxProcesses,
+            Duration timeout,
+            List<Integer> localWorkers,
+            StoredStart startOnDisk)
+            throws IOException {
+        this.startOnDisk = startOnDisk;
         Path states = script.output() == null
                 ? TemporaryFolder.onDisk().resolve("states-" + UUID.randomUUID())
                 : script.output().resolveSibling(Script.STATES);
         launcher = new ProcessLauncher(script, setup, timeout, localWorkers, states);
         this.maxProcesses = maxProcesses;
-        first = launcher.first();
+        first = launcher.first(startOnDisk);
     }
 
     /** Completes with the model's description after the first process's handshake. */
@@ -211,20 +223,10 @@ public final class ModelProcesses implements AutoCloseable {
     /** Writes the run's x⁰ into a folder, once. Call it when {@link #start} has completed. */
     synchronized CompletableFuture<Void> storeStart(Path folder) {
         if (storedStart == null) {
-            storedStart = CompletableFuture.runAsync(() -> startIn(folder).write(runStart()), LoopProcesses.THREADS);
+            storedStart =
+                    CompletableFuture.runAsync(() -> startOnDisk.write(runStart(), folder), LoopProcesses.THREADS);
         }
         return storedStart;
-    }
-
-    private StoredStart startIn(Path folder) {
-        ModelDescription model = begun().join();
-        return new StoredStart(folder, model.dimension(), model.precision(), range());
-    }
-
-    /** For a run in one JVM whose script builds another x⁰ than before: takes the stored one. Returns whether that is the run's. */
-    public synchronized boolean restoreStart(Predicate<StoredVector> isRunsStart) {
-        runStart = startIn(launcher.states()).read(isRunsStart);
-        return runStart != null;
     }
 
     private synchronized Backend kind() throws IOException {
@@ -250,36 +252,33 @@ public final class ModelProcesses implements AutoCloseable {
     }
 
     /** Notes that the local script's initial model differs from the run's, which must be copied from another worker. */
-    public synchronized void requireStart(Predicate<StoredVector> isRunsStart) {
-        isStart = isRunsStart;
+    public synchronized void requireStart(String runsDigest) {
+        requiredDigest = runsDigest;
+        startOnDisk.dropCreated();
     }
 
     /** Completes when this JVM has the run's initial model. */
     public synchronized CompletableFuture<Void> start(int worker) {
         if (start == null || start.isCompletedExceptionally() && failedStart) {
-            start = isStart == null
+            start = isOwnStart()
                     ? CompletableFuture.completedFuture(null)
-                    : findStart(loop(worker)).thenAccept(this::takeStart);
+                    : loop(worker).models.fetchStart(startOnDisk).thenAccept(this::takeStart);
         }
         failedStart = start.isCompletedExceptionally(); // Once a caller has seen the failure, the next call retries it.
         return start;
     }
 
-    boolean hasStart() {
-        return isStart == null || runStart != null;
+    /** False if the first process has sent another initial model than the run's. */
+    boolean isOwnStart() {
+        return requiredDigest == null;
     }
 
-    /** From this machine's disk, or else from another worker. */
-    private CompletableFuture<StoredVector> findStart(TrainingLoop loop) {
-        Path folder = loop.folder();
-        return CompletableFuture.supplyAsync(
-                        () -> folder == null ? null : startIn(folder).read(isStart), LoopProcesses.THREADS)
-                .thenCompose(stored ->
-                        stored != null ? CompletableFuture.completedFuture(stored) : loop.models.fetchStart());
+    boolean hasStart() {
+        return isOwnStart() || runStart != null;
     }
 
     private void takeStart(StoredVector copy) {
-        if (copy == null || !isStart.test(copy)) {
+        if (copy == null || !begun().join().digestWith(copy).equals(requiredDigest)) {
             throw new ProcessException(
                     "the script builds another model than the run began with, and no worker has that one: seed what draws it",
                     List.of());
@@ -353,6 +352,7 @@ public final class ModelProcesses implements AutoCloseable {
         synchronized (this) {
             vectors.values().forEach(LoopVector::discard);
         }
+        startOnDisk.discard();
         launcher.discard();
     }
 }

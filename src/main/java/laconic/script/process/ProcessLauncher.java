@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import laconic.process.Script;
+import laconic.script.channel.AttachedProcess;
 import laconic.script.process.child.ChildProcesses;
 import laconic.script.process.child.MachineResources;
 import laconic.script.process.child.ProcessRank;
@@ -28,12 +29,12 @@ record ProcessLauncher(Script script, ScriptSetup setup, Duration timeout, List<
     }
 
     /** Starts the process that describes the model. If it is a training loop, it belongs to this machine's first worker. */
-    ModelProcess first() throws IOException {
+    ModelProcess first(StoredStart start) throws IOException {
         if (!canStart()) {
-            return ModelProcess.attach(script.file(), setup, timeout);
+            return new ModelProcess(new AttachedProcess(script.file()), setup, timeout, false, null, start);
         }
         ProcessRank rank = new ProcessRank(0, workers.isEmpty() ? setup.workers() : workers.size());
-        return firstLoop() < 0 ? serving(new ProcessRank(0, 1)) : loop(firstLoop(), rank, null);
+        return firstLoop() < 0 ? serving(new ProcessRank(0, 1), start) : loop(firstLoop(), rank, null, start);
     }
 
     /** The worker whose training loop the {@link #first} process is; -1 if it is started to serve. */
@@ -42,11 +43,20 @@ record ProcessLauncher(Script script, ScriptSetup setup, Duration timeout, List<
     }
 
     ModelProcess serving(ProcessRank rank) throws IOException {
-        return ModelProcess.start(script.with(rank.environment()), setup, timeout);
+        return serving(rank, null);
     }
 
-    /** Starts a worker's training loop, with its own output and state files. It must have {@code model}; null for the first process. */
+    private ModelProcess serving(ProcessRank rank, StoredStart start) throws IOException {
+        return new ModelProcess(new ChildProcesses(script.with(rank.environment())), setup, timeout, false, null, start);
+    }
+
+    /** Starts a worker's training loop, with its own output and state files. It must have {@code model}. */
     ModelProcess loop(int worker, ProcessRank rank, ModelDescription model) throws IOException {
+        return loop(worker, rank, model, null);
+    }
+
+    private ModelProcess loop(int worker, ProcessRank rank, ModelDescription model, StoredStart start)
+            throws IOException {
         Map<String, String> variables = new HashMap<>(
                 new ProcessRank(rank.number(), rank.processes(), script.groupSize()).loopEnvironment(setup.workers()));
         variables.put(Script.RANK, Integer.toString(worker));
@@ -62,7 +72,7 @@ record ProcessLauncher(Script script, ScriptSetup setup, Duration timeout, List<
             output = output.resolveSibling(name.replaceFirst("(\\.[^.]*)?$", "-" + worker + "$1"));
         }
         Script own = script.with(variables).printingTo(output);
-        return new ModelProcess(new ChildProcesses(own), setup, timeout, true, model);
+        return new ModelProcess(new ChildProcesses(own), setup, timeout, true, model, start);
     }
 
     /** The most processes that may serve this many workers here. A user's limit of 0 means as many as processors and memory allow. */

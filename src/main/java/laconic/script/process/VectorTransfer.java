@@ -7,6 +7,7 @@ import laconic.script.channel.JsonChannel;
 import laconic.script.channel.ProcessGoneException;
 import laconic.script.vector.Parameters;
 import laconic.script.vector.Precision;
+import laconic.script.vector.ScratchBlock;
 import laconic.script.vector.SharedMemory;
 import laconic.script.vector.StoredVector;
 
@@ -27,11 +28,11 @@ sealed interface VectorTransfer {
         throw new IOException("a process that maps whole vectors has said " + line);
     }
 
-    /** Reads the initial parameters of a new process. */
-    StoredVector start(ChannelSession session) throws ProcessGoneException;
+    /** Appends the initial parameters of a new process to an empty vector. */
+    StoredVector start(ChannelSession session, StoredVector into) throws ProcessGoneException;
 
     /** For a served model, which computes in the shared memory. The memory holds all of x, the result and the state. */
-    record Whole(SharedMemory memory, int dimension, int range) implements VectorTransfer {
+    record Whole(SharedMemory memory, int dimension) implements VectorTransfer {
 
         @Override
         public void offer(Parameters x, float[] state, float[] answer) {
@@ -53,14 +54,8 @@ sealed interface VectorTransfer {
         }
 
         @Override
-        public StoredVector start(ChannelSession session) {
-            Precision precision = Precision.FLOAT32;
-            StoredVector start = new StoredVector(dimension, range, precision);
-            for (long from = 0; from < dimension; from += range) {
-                int count = (int) Math.min(range, dimension - from);
-                start.append(precision.encode(memory.from(from, precision), 0, count));
-            }
-            return start;
+        public StoredVector start(ChannelSession session, StoredVector into) {
+            return into.append(memory.from(0, Precision.FLOAT32), dimension);
         }
     }
 
@@ -74,8 +69,6 @@ sealed interface VectorTransfer {
         private final long dimension;
         private final int range;
         private final Precision precision;
-        private final float[] narrow = new float[BLOCK];
-        private final double[] wide = new double[BLOCK];
         private Parameters x;
         private StoredVector start;
 
@@ -92,12 +85,11 @@ sealed interface VectorTransfer {
         }
 
         @Override
-        public StoredVector start(ChannelSession session) throws ProcessGoneException {
-            StoredVector taken = new StoredVector(dimension, range, precision);
-            start = taken;
+        public StoredVector start(ChannelSession session, StoredVector into) throws ProcessGoneException {
+            start = into;
             session.ask(Map.of("do", "start"), JsonChannel.NO_BYTES);
             start = null;
-            return taken;
+            return into;
         }
 
         @Override
@@ -110,25 +102,15 @@ sealed interface VectorTransfer {
             }
             int count = (int) Math.min(range, dimension - first);
             long slot = index % 2 * (long) range;
-            for (int done = 0; done < count; done += BLOCK) {
-                int some = Math.min(BLOCK, count - done);
-                if (reads) {
-                    offer(first + done, some, slot + done);
-                } else {
-                    start.append(precision.encode(memory.from(slot, precision), done, some));
-                }
+            if (reads) {
+                ScratchBlock.inParallel(count, (block, done, some) -> {
+                    precision.read(x, first + done, block, some);
+                    precision.put(memory, slot + done, block, some);
+                });
+            } else {
+                start.append(memory.from(slot, precision), count);
             }
             return JsonChannel.NO_BYTES;
-        }
-
-        private void offer(long from, int count, long position) {
-            if (precision == Precision.FLOAT64) {
-                x.read(from, count, wide, 0);
-                memory.put(position, wide, 0, count);
-            } else {
-                x.read(from, count, narrow, 0);
-                memory.put(position, narrow, 0, count);
-            }
         }
     }
 }

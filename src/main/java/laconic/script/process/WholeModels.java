@@ -63,12 +63,15 @@ final class WholeModels {
     }
 
     /** Fetches the run's initial model from the first worker that has it; null if none has. */
-    CompletableFuture<StoredVector> fetchStart() {
-        return peers.first(0, worker -> fetch(worker, new LoopRequest.Start()));
+    CompletableFuture<StoredVector> fetchStart(StoredStart disk) {
+        return peers.first(0, worker -> fetch(worker, new LoopRequest.Start(), disk.create(dimension, precision)));
     }
 
     private CompletableFuture<StoredVector> fetch(int node, LoopRequest<LoopRequest.Bulk> request) {
-        StoredVector vector = new StoredVector(dimension, machine.range(), precision);
+        return fetch(node, request, new StoredVector(dimension, machine.range(), precision));
+    }
+
+    private CompletableFuture<StoredVector> fetch(int node, LoopRequest<LoopRequest.Bulk> request, StoredVector vector) {
         return peers.node()
                 .map(calls -> calls.call(node, request, vector::append))
                 .orElse(CompletableFuture.completedFuture(null))

@@ -74,7 +74,8 @@
  * range of x, or delivers a range of its first parameters. Each reply is an empty object.
  *
  * <p>A loop reports through its {@link laconic.script.process.LoopVector}. {@code steps} names that file as
- * {@code vector}. If {@code merge} is set, the loop first adds the spans {@code changed} to its model, and else it loads x. After the steps
+ * {@code vector}. If {@code merge} is set, the loop first adds the spans {@code changed} to its model, and else it loads x. With
+ * {@code at_start} x is the initial model, so the process that has sent it need not load it. After the steps
  * it writes the spans {@code report}. Further fields are the {@code delay}, the number of {@code fragments}, the {@code effective}
  * workers, and whether the {@code residual} stays in the model. With {@code lead} 1 a report may travel only in the next round.
  * On a cluster {@code steps} names the {@code folder} for the loop's

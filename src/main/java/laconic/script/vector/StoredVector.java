@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
+import java.util.concurrent.atomic.LongAdder;
 import laconic.math.Kernels;
 import laconic.math.ParallelPasses;
 import laconic.math.Ranges;
@@ -13,10 +14,10 @@ import laconic.script.message.RemoteCalls;
 import laconic.store.OpenFile;
 
 /**
- * An append-only vector, such as the initial model x⁰, stored in a temporary file if it is longer than one range. The operating system
- * caches the file as far as memory allows.
+ * An append-only vector, such as the initial model x⁰, stored in a file if it is longer than one range. The operating system caches the
+ * file as far as memory allows. Blocks of zeros are holes in the file.
  */
-public final class StoredVector {
+public final class StoredVector implements AutoCloseable {
 
     /** Bytes that are read at a time. They fit in the L2 cache. */
     private static final int BLOCK = 1 << 17;
@@ -24,60 +25,137 @@ public final class StoredVector {
     /** Numbers that are hashed in one call. Short calls get compiled sooner. */
     private static final int HASHED = 1024;
 
-    private static final ThreadLocal<ByteBuffer> BUFFER =
-            ThreadLocal.withInitial(() -> ByteBuffer.allocateDirect(BLOCK).order(ByteOrder.LITTLE_ENDIAN));
+    /** It holds a {@link ScratchBlock} of any precision. */
+    private static final ThreadLocal<ByteBuffer> BUFFER = ThreadLocal.withInitial(
+            () -> ByteBuffer.allocateDirect(Double.BYTES * ScratchBlock.LENGTH).order(ByteOrder.LITTLE_ENDIAN));
+
+    private static final ByteBuffer ZEROS = ByteBuffer.allocate(Double.BYTES * ScratchBlock.LENGTH);
 
     /** A loop is vectorized only if all its arrays have the same index. */
     private static final ThreadLocal<float[][]> SUMMANDS =
             ThreadLocal.withInitial(() -> new float[2][ScratchBlock.LENGTH]);
 
     private final Precision precision;
+    private final long dimension;
 
     /** The vector's bytes on the heap; null if the vector is in the file. */
     private final ByteBuffer small;
 
     private final OpenFile file;
+    private final LongAdder digest = new LongAdder();
     private long length;
-    private long digest;
 
-    /** Creates an empty vector, to which {@link #append} adds the coordinates. */
+    /** Creates an empty vector in the temporary folder, to which {@link #append} adds the coordinates. */
     public StoredVector(long dimension, int range, Precision precision) {
+        this(dimension <= range ? null : OpenFile.temporary(), dimension, precision);
+    }
+
+    /** @param file an empty one; null for the heap */
+    public StoredVector(OpenFile file, long dimension, Precision precision) {
         this.precision = precision;
-        small = dimension <= range ? ByteBuffer.allocate(precision.bytes() * (int) dimension) : null;
-        file = small == null ? OpenFile.temporary() : null;
+        this.dimension = dimension;
+        this.file = file;
+        small = file == null ? ByteBuffer.allocate(precision.bytes() * (int) dimension) : null;
+    }
+
+    /** The vector that a file has. Its digest is known only after {@link #hashed}. */
+    public static StoredVector of(OpenFile file, long dimension, Precision precision) {
+        StoredVector whole = new StoredVector(file, dimension, precision);
+        whole.length = dimension;
+        return whole;
+    }
+
+    /** Reads the whole vector to compute its digest, and returns this vector. */
+    public StoredVector hashed() {
+        digest.reset();
+        ScratchBlock.inParallel(length, (block, from, count) -> {
+            precision.read(values(), from, block, count);
+            hash(block, from, count);
+        });
+        return this;
     }
 
     /** @param encoded the next coordinates, as {@link Precision#encode} gives them */
     public StoredVector append(byte[] encoded) {
-        ByteBuffer numbers = ByteBuffer.wrap(encoded).order(ByteOrder.LITTLE_ENDIAN);
-        int count = encoded.length / precision.bytes();
-        for (int from = 0; from < count; from += HASHED) {
-            digest += digest(numbers, from, Math.min(count, from + HASHED));
-        }
-        length += count;
-        if (small == null) {
-            file.append(encoded);
-        } else {
-            small.put(encoded);
-        }
+        return append(
+                decoding((from, count) -> ByteBuffer.wrap(encoded, precision.bytes() * (int) from, precision.bytes() * count)
+                        .order(ByteOrder.LITTLE_ENDIAN)),
+                encoded.length / precision.bytes());
+    }
+
+    /** Adds the first coordinates of a source, which several threads read at once. */
+    public StoredVector append(Parameters source, long coordinates) {
+        ScratchBlock.inParallel(coordinates, (block, from, count) -> {
+            precision.read(source, from, block, count);
+            hash(block, length + from, count);
+            write(block, length + from, count);
+        });
+        length += coordinates;
         return this;
     }
 
-    private long digest(ByteBuffer numbers, int from, int to) {
+    private void hash(ScratchBlock block, long first, int count) {
+        long sum = 0;
+        for (int from = 0; from < count; from += HASHED) {
+            int to = Math.min(count, from + HASHED);
+            sum += precision == Precision.FLOAT64
+                    ? digest(block.wide, from, to, first)
+                    : digest(block.narrow, from, to, first);
+        }
+        digest.add(sum);
+    }
+
+    private static long digest(float[] numbers, int from, int to, long first) {
         long sum = 0;
         for (int j = from; j < to; j++) {
-            sum += Vectors.digest(
-                    precision == Precision.FLOAT64
-                            ? numbers.getDouble(Double.BYTES * j)
-                            : numbers.getFloat(Float.BYTES * j),
-                    length + j);
+            sum += Vectors.digest(numbers[j], first + j);
         }
         return sum;
     }
 
+    private static long digest(double[] numbers, int from, int to, long first) {
+        long sum = 0;
+        for (int j = from; j < to; j++) {
+            sum += Vectors.digest(numbers[j], first + j);
+        }
+        return sum;
+    }
+
+    private void write(ScratchBlock block, long first, int count) {
+        ByteBuffer bytes = BUFFER.get().clear().limit(precision.bytes() * count);
+        if (precision == Precision.FLOAT64) {
+            bytes.asDoubleBuffer().put(block.wide, 0, count);
+        } else {
+            bytes.asFloatBuffer().put(block.narrow, 0, count);
+        }
+        long position = precision.bytes() * first;
+        boolean givesSize = first + count == dimension;
+        if (small != null) {
+            small.put((int) position, bytes, 0, bytes.limit());
+        } else if (givesSize || !bytes.equals(ZEROS.slice(0, bytes.limit()))) {
+            file.write(position, bytes);
+        }
+    }
+
+    public long length() {
+        return length;
+    }
+
+    public Precision precision() {
+        return precision;
+    }
+
     /** As {@link Vectors#digest(double[])}. */
     public long digest() {
-        return digest;
+        return digest.sum();
+    }
+
+    /** Frees the file at once. Otherwise the garbage collector does that. */
+    @Override
+    public void close() {
+        if (file != null) {
+            file.close();
+        }
     }
 
     /** This vector in the pieces that {@link #append} takes. */
@@ -93,22 +171,33 @@ public final class StoredVector {
         }
     }
 
-    /** A view of this vector. */
+    /** A view of this vector. Read it only when the vector is complete. */
     public Parameters values() {
-        return precision == Precision.FLOAT64 ? (Parameters.Wide) this::readDoubles : this::readFloats;
+        return decoding(this::block);
     }
 
-    private void readFloats(long from, int count, float[] into, int at) {
+    /** Gives the bytes of at most one {@link #BLOCK} of coordinates. */
+    private interface Blocks {
+        ByteBuffer of(long from, int count);
+    }
+
+    private Parameters decoding(Blocks blocks) {
+        return precision == Precision.FLOAT64
+                ? (Parameters.Wide) (from, count, into, at) -> readDoubles(blocks, from, count, into, at)
+                : (from, count, into, at) -> readFloats(blocks, from, count, into, at);
+    }
+
+    private static void readFloats(Blocks blocks, long from, int count, float[] into, int at) {
         for (int done = 0; done < count; done += BLOCK / Float.BYTES) {
             int some = Math.min(BLOCK / Float.BYTES, count - done);
-            block(from + done, some).asFloatBuffer().get(into, at + done, some);
+            blocks.of(from + done, some).asFloatBuffer().get(into, at + done, some);
         }
     }
 
-    private void readDoubles(long from, int count, double[] into, int at) {
+    private static void readDoubles(Blocks blocks, long from, int count, double[] into, int at) {
         for (int done = 0; done < count; done += BLOCK / Double.BYTES) {
             int some = Math.min(BLOCK / Double.BYTES, count - done);
-            block(from + done, some).asDoubleBuffer().get(into, at + done, some);
+            blocks.of(from + done, some).asDoubleBuffer().get(into, at + done, some);
         }
     }
 
@@ -133,13 +222,13 @@ public final class StoredVector {
             return (from, count, into, at) -> {
                 for (int done = 0; done < count; done += ScratchBlock.LENGTH) {
                     int some = Math.min(ScratchBlock.LENGTH, count - done);
-                    readFloats(from + done, some, into, at + done);
+                    readFloats(this::block, from + done, some, into, at + done);
                     z.addTo(from + done, some, into, at + done);
                 }
             };
         }
         return (from, count, into, at) -> ParallelPasses.each(count, (start, end) -> {
-            readFloats(from + start, end - start, into, at + start);
+            readFloats(this::block, from + start, end - start, into, at + start);
             z.each(
                     from + start,
                     from + end,
@@ -154,7 +243,7 @@ public final class StoredVector {
             return (Parameters.Wide) (from, count, into, at) -> {
                 double[] displacement = new double[count];
                 z.read(from, count, displacement, 0);
-                readDoubles(from, count, into, at);
+                readDoubles(this::block, from, count, into, at);
                 for (int j = 0; j < count; j++) {
                     into[at + j] += displacement[j];
                 }
@@ -166,7 +255,7 @@ public final class StoredVector {
             for (int done = 0; done < count; done += sum.length) {
                 int some = Math.min(sum.length, count - done);
                 z.read(from + done, some, displacement, 0);
-                readFloats(from + done, some, sum, 0);
+                readFloats(this::block, from + done, some, sum, 0);
                 for (int j = 0; j < some; j++) {
                     sum[j] += displacement[j];
                 }
