@@ -100,6 +100,15 @@ public final class Trial implements NodeFactory {
         return TrialAssembler.of(experiment, ifServed, null, scripts);
     }
 
+    /**
+     * Gives this trial's script, which has had no request yet, to a new trial.
+     *
+     * @param other differs from the experiment with which the script was started only in its slices
+     */
+    public Trial withSlicesOf(Experiment other) {
+        return TrialAssembler.withSlicesOf(other, this);
+    }
+
     /** The same trial with a fixed time-out for retries, for a host that knows how long an answer takes at most. */
     public Trial retryingAfter(long nanos) {
         return with(host.with(RetryBounds.fixed(nanos)));

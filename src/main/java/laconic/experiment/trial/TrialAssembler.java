@@ -66,7 +66,6 @@ final class TrialAssembler {
     static Trial of(Experiment read, Experiment ifServed, Path cache, Scripts scripts) {
         Experiment experiment = ProcessProblem.evaluating(read, scripts);
         int n = experiment.workers();
-        Randomness randomness = new SeededRandomness(experiment.seed(), n);
         Part<Problems.Builder> part = experiment.problem();
         if (part.name().equals(ProcessProblem.NAME) && experiment.settings().get(ExperimentKeys.DATA_SEED) != null) {
             throw place(experiment, ExperimentKeys.DATA_SEED)
@@ -87,13 +86,31 @@ final class TrialAssembler {
                 experiment.evaluateEvery(),
                 experiment.wire());
         Problems.Made made = part.entry().builder().make(part.settings(), given);
-        Experiment asked = experiment;
+        return of(experiment, ifServed == null ? null : ProcessProblem.evaluating(ifServed, scripts), cache, made);
+    }
+
+    /** As {@link Trial#withSlicesOf}. */
+    static Trial withSlicesOf(Experiment read, Trial earlier) {
+        Experiment experiment = ProcessProblem.evaluating(read, null);
+        Problems.Made made = new Problems.Made(
+                earlier.sharedProblem(),
+                earlier.experiment().problem().settings(),
+                earlier.script().orElseThrow(),
+                null);
+        return of(experiment, null, null, ProcessProblem.following(made, experiment));
+    }
+
+    private static Trial of(Experiment asked, Experiment ifServed, Path cache, Problems.Made first) {
+        int n = asked.workers();
+        Randomness randomness = new SeededRandomness(asked.seed(), n);
+        Experiment experiment = asked;
+        Problems.Made made = first;
         ScriptModel script = made.script();
         try {
             if (ifServed != null
                     && script != null
                     && (!script.description().loop() || script.description().countsBatches())) {
-                experiment = ProcessProblem.evaluating(ifServed, scripts);
+                experiment = ifServed;
             }
             experiment = LoopMethod.resolved(
                     experiment, script == null ? null : script.description(), script != null && script.isAlone());

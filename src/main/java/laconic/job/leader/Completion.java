@@ -81,7 +81,7 @@ final class Completion {
         return first.isCompletedExceptionally();
     }
 
-    /** Call it before {@link #complete}. A member that replaces another takes over its share, because a new share would restart all scripts. */
+    /** Call it before {@link #complete}. A member that replaces another takes over its share, so that the others keep their experiment. */
     void expect(int members) {
         if (members != expected) {
             expected = members;

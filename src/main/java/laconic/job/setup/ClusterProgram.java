@@ -106,14 +106,18 @@ public class ClusterProgram implements Program.Assembler {
         early.close();
     }
 
+    static Experiment parsed(String text) {
+        return Experiment.parse(text, SUBMITTED, Path.of("").toAbsolutePath(), List.of());
+    }
+
     /** Error messages omit the line number: it refers to the completed text, which the author has never seen. */
     private Trial trial(String text, List<Integer> nodes, Path folder) {
         Path here = Path.of("").toAbsolutePath();
         try {
             ScriptQuestion question = ScriptQuestion.parse(text);
-            Experiment experiment = Experiment.parse(question.experiment(), SUBMITTED, here, List.of());
+            Experiment experiment = parsed(question.experiment());
             String served = question.ifServed();
-            Experiment ifServed = served == null ? null : Experiment.parse(served, SUBMITTED, here, List.of());
+            Experiment ifServed = served == null ? null : parsed(served);
             if (hosts && scripts == null && experiment.hasScript()) {
                 throw new BadInputException(
                         "it runs no scripts; process { scripts = DIR } in its file, or LACONIC_SCRIPTS, names those that it may");

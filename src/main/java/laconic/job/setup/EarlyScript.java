@@ -1,6 +1,8 @@
 package laconic.job.setup;
 
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -61,8 +63,8 @@ final class EarlyScript {
         if (earlier != null && earlier.submittedText.equals(text)) { // The client asks again.
             return earlier.trial.experiment().text();
         }
-        close(waiting.getAndSet(null));
-        Trial trial = trials.apply(text, worker);
+        int number = worker.isEmpty() ? 0 : worker.getFirst();
+        Trial trial = withRunningScript(waiting.getAndSet(null), text, number).orElseGet(() -> trials.apply(text, worker));
         try {
             check.accept(trial.experiment());
         } catch (BadInputException e) {
@@ -70,11 +72,34 @@ final class EarlyScript {
             throw e;
         }
         if (trial.experiment().hasLoop() && trial.runsScripts()) {
-            keep(new Waiting(text, worker.isEmpty() ? 0 : worker.get(0), trial));
+            keep(new Waiting(text, number, trial));
         } else {
             trial.close();
         }
         return trial.experiment().text();
+    }
+
+    /** The machines' shares are known only when all have come. The script need not load its model again for them, and else it ends. */
+    private static Optional<Trial> withRunningScript(Waiting earlier, String text, int worker) {
+        if (earlier == null
+                || earlier.worker != worker
+                || !earlier.trial.experiment().isAutomatic()
+                || !withoutSlices(earlier.submittedText).equals(withoutSlices(text))) {
+            close(earlier);
+            return Optional.empty();
+        }
+        try {
+            return Optional.of(earlier.trial.withSlicesOf(ClusterProgram.parsed(ScriptQuestion.parse(text).experiment())));
+        } catch (BadInputException e) {
+            close(earlier);
+            throw e;
+        }
+    }
+
+    private static Map<String, String> withoutSlices(String question) {
+        Map<String, String> values = new HashMap<>(Experiment.values(ScriptQuestion.parse(question).experiment()));
+        values.keySet().removeIf(key -> key.startsWith("slice"));
+        return values;
     }
 
     private void keep(Waiting now) {

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Function;
 import laconic.experiment.Experiment;
 import laconic.job.MemberRange;
 import laconic.job.resume.RunChoice;
@@ -59,6 +60,36 @@ class ScriptQuestionTest {
         assertThat(List.of(answered.methodName(), answered.localSteps(), answered.slices(), answered.evaluateEvery()))
                 .containsExactly("sgd", 16, 0, 50L);
         assertThat(Files.readAllLines(directory.resolve("starts"))).hasSize(1);
+    }
+
+    @Test
+    @Tag("slow")
+    void aLoopLoadsItsModelOnceAlthoughTheSharesComeLater() throws Exception {
+        PythonScripts.assumePython("torch");
+        ExperimentOptions options = options("""
+                import torch, laconic
+                print(file=open("starts", "a"))
+                model = torch.nn.Linear(300, 300)
+                with laconic.sync(model, torch.optim.SGD(model.parameters(), 0.1), pace="own"):
+                    pass
+                """);
+        JoinTraining asked = new JoinTraining(options, List.of(), false, MEMBERS);
+        Function<List<Integer>, String> question = shares -> asked.options(List.of())
+                .question(asked.sharing(shares, true), null)
+                .text();
+        Scripts scripts = Scripts.only(String.join(" ", PythonScripts.PYTHON), directory);
+        ClusterProgram early = new ClusterProgram(true, false, scripts);
+        ClusterProgram late = new ClusterProgram(true, false, scripts);
+        try {
+            early.resolve(question.apply(List.of(1, 0, 0, 0)));
+            String answer = early.resolve(question.apply(List.of(8, 8, 4, 0)));
+
+            assertThat(Files.readAllLines(directory.resolve("starts"))).hasSize(1);
+            assertThat(answer).isEqualTo(late.resolve(question.apply(List.of(8, 8, 4, 0))));
+        } finally {
+            early.closeEarlyScript();
+            late.closeEarlyScript();
+        }
     }
 
     @Test
