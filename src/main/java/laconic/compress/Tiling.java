@@ -62,8 +62,7 @@ public record Tiling(int rank, List<ModelLayer> matrices) {
     public Tiling within(ModelSpan range) {
         return new Tiling(
                 rank,
-                matrices.stream()
-                        .filter(each -> !each.span().and(range).isEmpty())
+                ModelLayer.reaching(matrices, range).stream()
                         .map(each ->
                                 new ModelLayer(each.name(), each.offset() - range.from(), each.rows(), each.cols()))
                         .toList());

@@ -89,7 +89,7 @@ record ExchangeRecipe(
     }
 
     Tiling tiling(int rank) {
-        return Tiling.of(rank, layers).within(range);
+        return recipe.wholeTiling(rank).within(range);
     }
 
     /** The split rule and gossip do not overshoot where workers agree, so a few large entries would stay in their residuals. */

@@ -10,6 +10,7 @@ import java.util.function.Function;
 import laconic.compress.Compressor;
 import laconic.compress.Fragments;
 import laconic.compress.LowRankSigns;
+import laconic.compress.Tiling;
 import laconic.compress.Wire;
 import laconic.math.ModelLayer;
 import laconic.math.Span;
@@ -47,6 +48,10 @@ public final class Recipe {
     private List<ModelLayer> layers;
     /** Zero vectors by their length, which the parts of a model share. */
     private Map<Integer, double[]> zeros = new HashMap<>();
+    /** The tilings of {@link #layers} by their rank. */
+    private Map<Integer, Tiling> tilings = new HashMap<>();
+    /** Those that the parts share. This recipe's own layers may be those of one range. */
+    private final Map<Integer, Tiling> tilingsOfParts = new HashMap<>();
 
     /**
      * @param mixing of gossip methods; null where there is a server
@@ -82,6 +87,7 @@ public final class Recipe {
         recipe.offset = from;
         recipe.layers = whole.modelLayers();
         recipe.zeros = zeros;
+        recipe.tilings = tilingsOfParts;
         return recipe;
     }
 
@@ -158,6 +164,10 @@ public final class Recipe {
     }
 
     /** What the nodes of a run with local steps send, and how they combine it. */
+    Tiling wholeTiling(int rank) {
+        return tilings.computeIfAbsent(rank, absent -> Tiling.of(rank, layers));
+    }
+
     ExchangeRecipe exchange() {
         return new ExchangeRecipe(
                 this,

@@ -15,6 +15,24 @@ public record ModelLayer(String name, long offset, long rows, long cols) {
         return layers.stream().mapToLong(ModelLayer::size).sum();
     }
 
+    /** Those of some ascending layers that reach into a span. A model may have thousands of layers, and as many ranges. */
+    public static List<ModelLayer> reaching(List<ModelLayer> layers, ModelSpan span) {
+        int first = 0;
+        for (int beyond = layers.size(); first < beyond; ) {
+            int middle = (first + beyond) >>> 1;
+            if (layers.get(middle).span().to() <= span.from()) {
+                first = middle + 1;
+            } else {
+                beyond = middle;
+            }
+        }
+        int end = first;
+        while (!span.isEmpty() && end < layers.size() && layers.get(end).offset < span.to()) {
+            end++;
+        }
+        return layers.subList(first, end);
+    }
+
     public long size() {
         return rows * cols;
     }

@@ -78,8 +78,9 @@ public final class Problem {
     /** The shape and start of the coordinates {@code from} … {@code to} − 1, as a problem without data or constants. */
     public Problem part(long from, long to) {
         List<ModelLayer> layers = new ArrayList<>();
-        for (ModelLayer layer : modelLayers()) {
-            Span span = layer.span().within(new ModelSpan(from, to));
+        ModelSpan part = new ModelSpan(from, to);
+        for (ModelLayer layer : ModelLayer.reaching(modelLayers(), part)) {
+            Span span = layer.span().within(part);
             if (!span.isEmpty()) {
                 layers.add(new ModelLayer(layer.name(), span.from(), 1, span.length()));
             }

@@ -159,9 +159,15 @@ public record Stream(
         return "stream " + name + (isRange() ? " of range " + range : "");
     }
 
-    /** As {@link List#indexOf}. Each message needs this search, so the ranges and names are compared first. */
+    /**
+     * As {@link List#indexOf}. Each message needs this search, and a large model has thousands of ranges. All of them have equally many
+     * streams, in their order. So the search begins where this stream's range should be.
+     */
     public int indexIn(List<Stream> streams) {
-        for (int k = 0; k < streams.size(); k++) {
+        int count = streams.size();
+        int first = isRange() && count > 0 ? range * (count / Math.max(1, streams.getLast().range + 1)) : 0;
+        for (int step = 0; step < count; step++) {
+            int k = (first + step) % count;
             Stream each = streams.get(k);
             if (each == this || each.range == range && each.name.equals(name) && each.equals(this)) {
                 return k;

@@ -50,7 +50,7 @@ public final class SplitRule {
     public SplitRule(List<ModelLayer> layers, ModelSpan range, boolean hasOwnData) {
         this.hasOwnData = hasOwnData;
         int length = 0;
-        for (ModelLayer layer : layers) {
+        for (ModelLayer layer : ModelLayer.reaching(layers, range)) {
             Span span = layer.span().within(range);
             if (!span.isEmpty()) {
                 Span rows = layer.wholeRowsIn(range).within(range);

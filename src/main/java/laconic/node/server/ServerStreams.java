@@ -250,7 +250,7 @@ public final class ServerStreams implements ServerMethod.ServerEnds {
     @Override
     public double[] model(double[] start, Stream shownBy) {
         double[] model = vector(start);
-        models.add(Map.entry(model, streams.indexOf(shownBy)));
+        models.add(Map.entry(model, shownBy.indexIn(streams)));
         return model;
     }
 
