@@ -215,6 +215,14 @@ def test_a_comparison_stops_at_the_first_difference_and_leaves_no_reply_unread(t
     assert len(replies) == 2
 
 
+def test_an_observer_sees_the_model_that_is_sent(tmp_path, monkeypatch):
+    monkeypatch.setenv("LACONIC_RANGE", "7")
+    model, seen = convolution(), []
+    ranges = Ranges(TrainedParameters(model), str(tmp_path / "ranges"), lambda _: None, dict)
+    ranges.send(lambda _, values: seen.append(values.clone()))
+    assert torch.equal(torch.cat(seen), numbers(model))
+
+
 @pytest.mark.parametrize(("arrived", "warns"), [(0.25, True), (0.75, False)])
 def test_the_unsent_share_is_sampled_while_the_models_are_loaded(tmp_path, arrived, warns):
     exchange, _ = opened(torch.nn.Linear(100, 200), tmp_path)

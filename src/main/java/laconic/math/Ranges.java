@@ -46,18 +46,20 @@ public final class Ranges {
 
     /** Whether all coordinates are 0.0. */
     public boolean isZero() {
+        return Arrays.stream(ranges).allMatch(range -> range.isEmpty() || isZero(range));
+    }
+
+    private static boolean isZero(StateVector range) {
+        if (!range.isPacked()) {
+            return Arrays.stream(range.doubles()).allMatch(value -> value == 0);
+        }
         float[] block = new float[StateVector.BLOCK];
         float[] zeros = new float[StateVector.BLOCK];
-        for (StateVector range : ranges) {
-            if (!range.isPacked() && Arrays.stream(range.doubles()).anyMatch(value -> value != 0)) {
+        for (int from = 0; from < range.length(); from += block.length) {
+            int count = Math.min(block.length, range.length() - from);
+            range.read(from, count, block, 0);
+            if (!Arrays.equals(block, 0, count, zeros, 0, count)) {
                 return false;
-            }
-            for (int from = 0; range.isPacked() && from < range.length(); from += block.length) {
-                int count = Math.min(block.length, range.length() - from);
-                range.read(from, count, block, 0);
-                if (!Arrays.equals(block, 0, count, zeros, 0, count)) {
-                    return false;
-                }
             }
         }
         return true;
