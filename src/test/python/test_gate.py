@@ -110,7 +110,7 @@ def test_the_side_channel_carries_nothing():
 def test_a_state_in_chunks_passes_only_with_its_first_chunk(monkeypatch):
     monkeypatch.setattr(peers, "CHUNK_BYTES", 256)
     gate, _ = gate_of(network())
-    site = peers.Peers(SimpleNamespace(channel=SimpleNamespace(gate=gate, progress=lambda: None)))
+    site = peers.Peers(SimpleNamespace(channel=SimpleNamespace(gate=gate)))
     site.offer_under("best", lambda: {"body.weight": torch.ones(64), "head.weight": ROWS})
     for question in {"best": True}, {"chunk": 0}, {"chunk": 1}:
         gate.check({}, site.answer({**question, "asker": 1}), asked(**question))

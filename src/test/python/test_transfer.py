@@ -52,7 +52,7 @@ def linked(state, on_request=lambda request: None):
         on_request(request := json.loads(data))
         return giver.answer(request) or b""
 
-    channel, warnings = SimpleNamespace(gate=Gate(), progress=lambda: None), []
+    channel, warnings = SimpleNamespace(gate=Gate()), []
     connection = SimpleNamespace(channel=channel, sharing=SimpleNamespace(worker=1), call=call, warn=warnings.append)
     giver = peers.Peers(connection)
     giver.offer_under("it", lambda: state)

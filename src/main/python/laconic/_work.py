@@ -26,6 +26,8 @@ class Name(StrEnum):
     WRITE_STATE = "saving the script's state"
     CHECK_STATE = "checking the script's state"
     READ_STATE = "reading the script's state"
+    OFFER_STATE = "copying the script's state for another worker"
+    FETCH_STATE = "fetching another worker's state"
     BARRIER = "sending this worker's steps for a barrier"
     LAST_STEPS = "sending this worker's last steps"
 

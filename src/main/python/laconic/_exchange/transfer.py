@@ -8,13 +8,13 @@ from __future__ import annotations
 import io
 import json
 from collections import Counter, deque
-from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
 import numpy as np
 import torch
 
-from laconic import _device
+from laconic import _device, _work
 from laconic._exchange.room import Room
 
 SEQUENCES = {"list": list, "tuple": tuple, "set": set}
@@ -45,15 +45,13 @@ class Encoding:
     def joined(self) -> bytes:
         return b"".join([self._line, *(bytes_of(_plain(each)) for each in self._tensors)])
 
-    def chunks(self, size: int, on_copied: Callable[[], None]) -> Iterator[bytes]:
-        """Copies the tensors now, so that the script may train on. The chunks free those copies one after the other.
-
-        on_copied: is called after each tensor.
-        """
+    def chunks(self, size: int) -> Iterator[bytes]:
+        """Copies the tensors now, so that the script may train on. Each copy is freed with its last chunk."""
         room, parts = Room(is_alone=True), deque([memoryview(self._line)])
-        for each in self._tensors:
-            parts.append(bytes_of(room.copy(_plain(each))))
-            on_copied()
+        with _work.doing(_work.Name.OFFER_STATE, self.size) as work:
+            for each in self._tensors:
+                parts.append(bytes_of(room.copy(_plain(each))))
+                work.add(len(parts[-1]))
         return _cut(parts, size)
 
 

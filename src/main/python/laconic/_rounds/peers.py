@@ -11,6 +11,7 @@ from typing import Any, NamedTuple
 
 import torch
 
+from laconic import _work
 from laconic._channel import group
 from laconic._exchange import sharded, transfer
 from laconic._rounds.connection import Connection, Request
@@ -114,9 +115,14 @@ class Peers:
         state = transfer.decode(reply, devices) if reply else None
         if not isinstance(state, dict) or "chunks" not in state:
             return state
-        with suppress(EOFError):
-            chunks = (self._call(worker, {"chunk": index}) for index in range(state["chunks"]))
-            return transfer.decode_chunks(chunks, devices)
+
+        def chunk(index: int) -> bytes:
+            data = self._call(worker, {"chunk": index})
+            work.add(1)
+            return data
+
+        with suppress(EOFError), _work.doing(_work.Name.FETCH_STATE, state["chunks"], counts_bytes=False) as work:
+            return transfer.decode_chunks(map(chunk, range(state["chunks"])), devices)
         return None
 
     def _call(self, worker: int, request: dict[str, Any]) -> bytes:
@@ -143,7 +149,7 @@ class Peers:
             return encoding.joined()
         self._offered.pop(request["asker"], None)
         try:
-            chunks = encoding.chunks(CHUNK_BYTES, self._connection.channel.progress)
+            chunks = encoding.chunks(CHUNK_BYTES)
         except OSError as error:
             worker = self._connection.sharing.worker
             self._connection.warn(f"Worker {worker} cannot give worker {request['asker']} its state: {error}.")
