@@ -15,7 +15,7 @@ import torch
 from dealer import SiteDealer
 
 from laconic import _checksums, tensorfile
-from laconic._recovery import site_identity
+from laconic._recovery import live_state, site_identity
 from laconic._recovery.checkpoint import StateFiles
 from laconic._trainers.best_checkpoint import BestCheckpoint
 
@@ -111,7 +111,7 @@ def test_a_full_disk_costs_no_earlier_state(tmp_path, monkeypatch, step):
     files = states(tmp_path, [], warnings.append)
     before = {each: each.read_bytes() for each in tmp_path.iterdir()}
     if step == "checksum":
-        monkeypatch.setattr(files, "_write_aside", lambda _: None)
+        monkeypatch.setattr(live_state, "write_now", lambda *_: None)
         (tmp_path / "worker-0.state.new").write_bytes(bytes(100))
     with full_disk():
         files.save_beside_checkpoint(state(8))

@@ -204,13 +204,14 @@ def test_a_save_is_of_one_step_if_the_gpu_has_room_and_never_waits(gpus, tmp_pat
 SHARDED = """
     import threading
     from torch.distributed.fsdp import fully_shard
-    from laconic._recovery import live_state
+    from unittest import mock
+    from laconic._recovery import shard_writes
     torch.distributed.init_process_group("gloo")
     torch.manual_seed(0)
     model = fully_shard(nn.Linear(4, 3))
     optimizer = torch.optim.Adam(model.parameters(), 0.0)
-    has_trained, write = threading.Event(), live_state.write_shards
-    live_state.write_shards = lambda number: has_trained.wait(60) and write(number)
+    has_trained, write = threading.Event(), shard_writes.answer
+    shard_writes.answer = lambda question: has_trained.wait(60) and write(question)
     with laconic.sync(model, optimizer) as run:
         saves = laconic._loop.loop.current.recovery.saves
         saves.files.devices = [torch.device("cpu")]  # as if the model were on an accelerator
@@ -218,7 +219,8 @@ SHARDED = """
             (model(torch.ones(4)) @ torch.arange(1.0, 4)).backward()
             toy.step(optimizer)
             if step == 0:
-                saves.save()
+                with mock.patch("tempfile.NamedTemporaryFile", None):
+                    saves.save()
         has_trained.set()
         saves.wait()
         if not run.rank:

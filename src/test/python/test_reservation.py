@@ -61,10 +61,10 @@ def test_a_healthy_run_hears_nothing(finished, before):
 
 
 @pytest.mark.parametrize(
-    ("disk", "keeper", "named"), [("2Mi", "3M", []), ("1.5M", "1Gi", ["disk"]), ("1Gi", "2M", ["keeper.storage"])]
+    ("disk", "keeper", "named"), [("1.5M", "2M", []), ("1.3Mi", "1Gi", ["disk"]), ("1Gi", "1.7M", ["keeper.storage"])]
 )
 def test_too_little_room_for_the_saved_states_is_named(new_run, disk, keeper, named):
-    """44 bytes for each of 44 003 parameters."""
+    """32 bytes for each of 44 003 parameters."""
     before = f"""
         os.environ.update(LACONIC_RESERVED_DISK="{disk}", LACONIC_RESERVED_KEEPER="{keeper}")
         model = nn.Sequential(nn.Linear(4, 5500), nn.Linear(5500, 3))

@@ -11,7 +11,7 @@ import os
 import zlib
 from typing import BinaryIO
 
-BLOCK_BYTES = 1 << 20
+BLOCK_BYTES = 8 << 20
 
 END_RECORD_BYTES, END_RECORD_BEGIN = 22, b"PK\x05\x06"
 """A zip archive's last record. Its last field is the length of the comment."""
@@ -19,11 +19,25 @@ END_RECORD_BYTES, END_RECORD_BEGIN = 22, b"PK\x05\x06"
 NO_COMMENT = b"\0\0"
 
 
-def add(path: str) -> None:
-    """Call it when `torch.save` has closed the file. It reads the bytes back in blocks, as a rule from the system's
-    cache."""
-    with open(path, "r+b") as file:
-        file.write(_comment(_crc(file, os.fstat(file.fileno()).st_size - len(NO_COMMENT))))
+class Checksum:
+    """Of one file. It reads the bytes from that file, because a tensor may change while it is written."""
+
+    def __init__(self) -> None:
+        self._crc = self._length = 0
+
+    def follow(self, file: BinaryIO) -> None:
+        """Reads what has been written since the last call, up to the file's position."""
+        file.flush()
+        end = max(self._length, file.tell() - len(NO_COMMENT))
+        self._crc, self._length = _crc(file, self._length, end, self._crc), end
+
+    def add_to(self, path: str) -> None:
+        """Call it when `torch.save` has closed the file."""
+        with open(path, "r+b") as file:
+            file.seek(0, os.SEEK_END)
+            self.follow(file)
+            file.seek(self._length)
+            file.write(_comment(self._crc))
 
 
 def is_damaged(path: str) -> bool:
@@ -35,18 +49,17 @@ def is_damaged(path: str) -> bool:
             end = file.read()
             if len(end) == END_RECORD_BYTES and end.startswith(END_RECORD_BEGIN) and end.endswith(NO_COMMENT):
                 return False
-            file.seek(0)
-            return _comment(_crc(file, size - len(_comment(0)))) != file.read()
+            length = file.seek(max(0, size - len(_comment(0))))
+            return _comment(_crc(file, 0, length)) != file.read()
     except FileNotFoundError:
         raise
     except OSError:
         return True
 
 
-def _crc(file: BinaryIO, length: int) -> int:
-    crc = 0
-    for done in range(0, length, BLOCK_BYTES):
-        crc = zlib.crc32(file.read(min(BLOCK_BYTES, length - done)), crc)
+def _crc(file: BinaryIO, start: int, end: int, crc: int = 0) -> int:
+    for at in range(start, end, BLOCK_BYTES):
+        crc = zlib.crc32(os.pread(file.fileno(), min(BLOCK_BYTES, end - at), at), crc)
     return crc
 
 

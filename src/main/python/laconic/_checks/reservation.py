@@ -24,19 +24,19 @@ OF_LAUNCHERS = "SLURM_GPUS_ON_NODE", "SKYPILOT_NUM_GPUS_PER_NODE"
 GPU_FILES = "/dev/nvidia[0-9]*", "/dev/kfd"
 """A pod has these files of NVIDIA or AMD only if it has asked for GPUs."""
 
-MODEL_BYTES, STATE_COPIES = 12, 4
-"""A machine's disk has so many bytes for each parameter, and so many copies of the optimizers' states."""
+MODEL_BYTES, STATE_COPIES, SITE_COPIES = 16, 2, 4
+"""A machine's disk has so many bytes for each parameter, and so many copies of the optimizers' large states."""
 
-KEEPER_SHARE = 50 / 44
+KEEPER_SHARE = 40 / 32
 
 STATELESS_STEPS = 32
 """An optimizer that has no state after so many steps gets none. A `GradScaler` may skip the first steps."""
 
 
 class Reservation:
-    def __init__(self, connection: Connection, trained: TrainedParameters, has_backup: bool) -> None:
-        """has_backup: whether a keeper would get this run's checkpoints."""
-        self._connection, self._trained, self._has_backup = connection, trained, has_backup
+    def __init__(self, connection: Connection, trained: TrainedParameters, is_site: bool) -> None:
+        """is_site: no keeper gets a site's checkpoints."""
+        self._connection, self._trained, self._is_site = connection, trained, is_site
         self._steps, self._has_weighed = 0, False
 
     def check_start(self) -> None:
@@ -56,9 +56,9 @@ class Reservation:
         states = sum(_bytes(value) for each in optimizers for value in each.state.values())
         self._has_weighed = states > 0 or self._steps == STATELESS_STEPS
         if self._has_weighed:
-            needed = MODEL_BYTES * self._trained.size + STATE_COPIES * states
+            needed = MODEL_BYTES * self._trained.size + (SITE_COPIES if self._is_site else STATE_COPIES) * states
             self._check_room("DISK", "disk", needed, "Kubernetes may evict its pod")
-            if self._has_backup:
+            if not self._is_site:
                 self._check_room("KEEPER", "keeper.storage", needed * KEEPER_SHARE, "the keeper may lack checkpoints")
 
     def _check_room(self, variable: str, value: str, needed: float, danger: str) -> None:

@@ -145,7 +145,7 @@ def gathered(state: Any) -> Any:
     If there are any, all processes must call it.
     """
     found: dict[int, torch.Tensor] = {}
-    _replaced(state, lambda each: found.setdefault(id(each), each))
+    replaced(state, lambda each: found.setdefault(id(each), each))
     if not found:
         return state
     wholes = dict(zip(found, on_disk([(each.shape, each.dtype) for each in found.values()])))
@@ -153,16 +153,17 @@ def gathered(state: Any) -> Any:
         if is_first_holder(each):
             part(wholes[key], each).copy_(local(each).detach())
     group.current.barrier()
-    return _replaced(state, lambda each: wholes[id(each)])
+    return replaced(state, lambda each: wholes[id(each)])
 
 
-def _replaced(state: Any, replace: Callable[[torch.Tensor], torch.Tensor]) -> Any:
+def replaced(state: Any, replace: Callable[[torch.Tensor], torch.Tensor]) -> Any:
+    """A copy of a state of dicts and lists, with other tensors in place of the sharded ones."""
     if type(state) in (list, tuple):
-        return type(state)(_replaced(each, replace) for each in state)
+        return type(state)(replaced(each, replace) for each in state)
     if isinstance(state, dict):
         state = copy.copy(state)
         for key in list(state):
-            state[key] = _replaced(state[key], replace)
+            state[key] = replaced(state[key], replace)
     return replace(state) if is_sharded(state) else state
 
 

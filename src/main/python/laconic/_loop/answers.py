@@ -24,6 +24,7 @@ class Answers:
     def description(self, ends: bool, closure_rate: float | None) -> dict[str, Any]:
         """The answer to `begin`. The arguments are those of `Loop.start`."""
         script, trained = self._script, self._tensors.trained
+        least_moments, likely_moments = least_memory.of_moments(script.objects.optimizers.values())
         return {
             "dimension": trained.size,
             "layers": [{"name": name, "shape": list(shape)} for name, shape in trained.layers.items()],
@@ -34,6 +35,8 @@ class Answers:
             "software": f"torch {torch.__version__}",
             "memory": memory(),
             "least_memory": least_memory.held() + least_memory.of_first_step(script.objects.optimizers.values()),
+            "least_moments": least_moments,
+            "likely_moments": likely_moments,
             "loop": True,
             "own_data": script.sites is not None,
             "batches": script.interface == "laconic.steps",

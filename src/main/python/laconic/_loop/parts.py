@@ -138,7 +138,7 @@ class Parts:
         connection, peers, sites = script.connection, script.peers, script.sites
         self.start_comparison = StartComparison(connection, peers, buffers, sites is not None)
         self.script_checks = ScriptChecks(connection, script.objects, buffers, script.interface)
-        self.reservation = Reservation(connection, trained, has_backup=not sites)
+        self.reservation = Reservation(connection, trained, is_site=bool(sites))
         self.merge_check, self.step_check = MergeCheck(trained), StepCheck(trained)
         self.rate_comparison = RateComparison(connection, peers, sites, script.objects, self.exchanged_ids)
 

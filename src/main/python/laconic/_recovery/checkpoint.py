@@ -10,17 +10,16 @@ import sys
 import threading
 import time
 from collections.abc import Callable, Sequence
-from contextlib import AbstractContextManager, nullcontext, suppress
+from contextlib import suppress
 from functools import partial
-from importlib import import_module
 from typing import Any
 
 import torch
 
 from laconic import _checksums, _device
 from laconic._channel import group
-from laconic._exchange import sharded
 from laconic._recovery import live_state
+from laconic._recovery.large_states import LargeStates
 from laconic._recovery.saved_state import WITHOUT_RANK, SavedState
 
 EVERY_SECONDS = 5
@@ -28,6 +27,8 @@ QUICK_SECONDS = 1
 COST = 50
 """The pause between periodic saves is at least this many times as long as the last save took."""
 
+WITHOUT_CHECKPOINT_SECONDS = 900
+"""Beside checkpoints, a large state gets a periodic save only if they are so much overdue."""
 
 MAPPED_BYTES = 1 << 30
 """A larger state on its way to a GPU is mapped, and so needs no main memory."""
@@ -68,6 +69,8 @@ def nearness(saved: SavedState, round: int) -> tuple[bool, int]:
 class StateFiles:
     """A worker's saved states: the newest periodic one, and one beside each of the run's last two checkpoints.
 
+    Of large states there are fewer: see `large_states`. A site keeps all, because no other machine has its own part.
+
     The leader saves. With a sharded model all processes make the same calls, and a file has whole tensors, so that any
     group can read it. A thread writes the bytes if `live_state` can detach them from the training. Else the training
     stands still until the system's cache has them. That thread waits for the disk, and gives the file its checksum and
@@ -87,6 +90,7 @@ class StateFiles:
         self._path, self._warn, self._is_sharded, self._any_rank = path, warn, is_sharded, any_rank
         self._on_damaged = on_damaged
         self._next = time.monotonic() + EVERY_SECONDS
+        self._has_large_checkpoint = False
         self._is_failing = False
         self._error = ""  # of the last save that has failed
         self._seconds = 0.0  # the duration of the last periodic save
@@ -94,6 +98,19 @@ class StateFiles:
         self.may_overlap = False  # whether the optimizers' moments may be of several steps
         self.devices: Sequence[torch.device] = ()  # the model's accelerators
         self.is_private = False  # whether a state has objects of this worker alone, and an error may quote them
+
+    @property
+    def _unfinished(self) -> str:
+        return f"{self._path}.new"
+
+    @property
+    def _large(self) -> LargeStates | None:
+        if not (path := self._path) or self.is_private:
+            return None
+        return LargeStates(path, lambda: [path, *_beside_checkpoints(path).values()])
+
+    def _note_checkpoint(self) -> None:
+        self._has_large_checkpoint = bool(self._large and self._large.have_checkpoint())
 
     def newest(self, round: int, devices: Sequence[torch.device]) -> SavedState | None:
         """The folder's newest intact state up to a round, else a periodic state of a later round. Deletes this worker's
@@ -104,9 +121,12 @@ class StateFiles:
         if not self._path:
             return None
         group.current.from_leader(self.wait)
-        for later in [path for each, path in _beside_checkpoints(self._path).items() if each > round]:
-            if not group.current.process:
+        if not group.current.process:
+            for later in [path for each, path in _beside_checkpoints(self._path).items() if each > round]:
                 os.remove(later)
+            with suppress(OSError):  # A killed process may have left it.
+                os.remove(self._unfinished)
+        self._note_checkpoint()
         found = self._newest_of(self._path, round, devices)
         for other in self._other_workers():
             if found and (found["round"] == round or self.is_private):
@@ -149,14 +169,14 @@ class StateFiles:
         """Whether it is time for a periodic save."""
         return (
             bool(self._path)
-            and time.monotonic() >= self._next
+            and time.monotonic() >= self._next + WITHOUT_CHECKPOINT_SECONDS * self._has_large_checkpoint
             and not (self._completing and self._completing.is_alive())
         )
 
     def is_quick(self) -> bool:
         """Whether a departing worker has time for a save. The others wait for it meanwhile."""
         self.wait()
-        return self._seconds <= QUICK_SECONDS
+        return self._seconds <= QUICK_SECONDS and not self._has_large_checkpoint
 
     def save_periodically(self, saved: Callable[[], SavedState]) -> None:
         began = time.monotonic()
@@ -189,17 +209,28 @@ class StateFiles:
         on_error: Callable[[str], None] = lambda _: None,
     ) -> None:
         """on_disk: another thread calls it when the state is on the disk. Without it, this call waits for the disk."""
+        began, round, large = time.monotonic(), saved["round"], self._large
+
+        def make_room(may_wait: bool) -> None:
+            if large:
+                if may_wait:
+                    large.await_model()
+                large.remove_needless(round)
 
         def then(has_worked: bool) -> None:
             if has_worked:
                 self._remove_old()
-                if on_disk:
-                    on_disk()
-            else:
+                make_room(may_wait=False)
+            self._note_checkpoint()
+            if self._has_large_checkpoint:
+                self.pause_after(time.monotonic() - began)
+            if not has_worked:
                 on_error(self._error)
+            elif on_disk:
+                on_disk()
 
         if self._path:
-            self._write(saved, f"{self._path}-{saved['round']}", then)
+            self._write(saved, f"{self._path}-{round}", then, make_room)
         elif not group.current.process:
             on_error("the script cannot write there")
         if not on_disk:
@@ -237,38 +268,54 @@ class StateFiles:
         if self._completing:
             self._completing.join()
 
-    def _write(self, saved: SavedState, path: str, then: Callable[[bool], None]) -> None:
-        """Writes atomically. then: learns whether that has worked.
+    def _write(
+        self,
+        saved: SavedState,
+        path: str,
+        then: Callable[[bool], None],
+        make_room: Callable[[bool], None] = lambda _: None,
+    ) -> None:
+        """Writes atomically. then: learns whether that has worked. make_room: learns whether the training goes on.
 
         After a failure the training continues, and the next save tries again.
         """
         if unwritten := self._detach(saved):
-            self._write_detached(unwritten, path, then)
+            self._write_detached(unwritten, path, then, partial(make_room, True))
             return
         self.wait()
+        if not group.current.process:
+            make_room(False)
         try:
-            saved = sharded.gathered(saved) if self._is_sharded else saved
-            if group.current.process:
-                return
-            self._write_aside(saved)
+            live_state.write_now(saved, self._unfinished, self._is_sharded)
         except Exception as error:  # noqa: BLE001 (a full disk, or any error of an object that cannot be pickled)
             self._fail(path, error)
             then(False)
         else:
-            self._start(None, path, then)
+            self._start(lambda _: None, path, then)
 
     def _detach(self, saved: SavedState) -> live_state.Detached | None:
         with suppress(Exception):  # The direct save reports it.
             return live_state.detached(saved, self.devices, self.may_overlap, self._is_sharded)
         return None
 
-    def _write_detached(self, unwritten: live_state.Detached, path: str, then: Callable[[bool], None]) -> None:
-        unwritten.offer_shards()
-        if not group.current.process:
-            self._start(unwritten, path, then)
+    def _write_detached(
+        self,
+        unwritten: live_state.Detached,
+        path: str,
+        then: Callable[[bool], None],
+        make_room: Callable[[], None] = lambda: None,
+    ) -> None:
+        def write(checksum: _checksums.Checksum) -> None:
+            make_room()
+            unwritten.write(self._unfinished, checksum)
 
-    def _start(self, unwritten: live_state.Detached | None, path: str, then: Callable[[bool], None]) -> None:
-        complete = partial(self._complete, self._completing, unwritten, path, then)
+        unwritten.offer_shards()
+        self._start(write, path, then)
+
+    def _start(self, write: Callable[[_checksums.Checksum], None], path: str, then: Callable[[bool], None]) -> None:
+        if group.current.process:
+            return
+        complete = partial(self._complete, self._completing, write, path, then)
         try:
             thread = threading.Thread(target=complete)
             thread.start()
@@ -276,25 +323,19 @@ class StateFiles:
         except RuntimeError:  # Python starts no thread in `atexit`, where an attached script leaves the run.
             complete()
 
-    def _write_aside(self, saved: SavedState) -> None:
-        os.makedirs(os.path.dirname(str(self._path)), 0o700, exist_ok=True)
-        with open(f"{self._path}.new", "wb") as file, _without_zip_checksums():
-            torch.save(saved, file)
-
     def _complete(
         self,
         earlier: threading.Thread | None,
-        unwritten: live_state.Detached | None,
+        write: Callable[[_checksums.Checksum], None],
         path: str,
         then: Callable[[bool], None],
     ) -> None:
         if earlier:
             earlier.join()
         try:
-            if unwritten:
-                unwritten.write(self._write_aside)
-            _checksums.add(f"{self._path}.new")
-            with open(f"{self._path}.new", "r+b") as file:
+            write(checksum := _checksums.Checksum())
+            checksum.add_to(self._unfinished)
+            with open(self._unfinished, "r+b") as file:
                 os.fsync(file.fileno())
             os.replace(file.name, path)
             self._is_failing = False
@@ -304,7 +345,7 @@ class StateFiles:
 
     def _fail(self, path: str, error: Exception) -> None:
         with suppress(OSError):
-            os.remove(f"{self._path}.new")
+            os.remove(self._unfinished)
         why = _cause(error)
         is_withheld = self.is_private and not isinstance(why, OSError)
         self._error = "its output has the error" if is_withheld else str(why)
@@ -316,16 +357,6 @@ class StateFiles:
                 "Each later save tries again."
             )
         self._is_failing = True
-
-
-def _without_zip_checksums() -> AbstractContextManager[Any]:
-    """`torch.load` never reads them. PyTorch before 2.7 always computes them."""
-    with suppress(ImportError):
-        patch: AbstractContextManager[Any] = import_module("torch.utils.serialization.config").patch(
-            "save.compute_crc32", False
-        )
-        return patch
-    return nullcontext()
 
 
 def _room(path: str) -> str:

@@ -10,17 +10,19 @@ from __future__ import annotations
 import io
 import pickle
 from collections import Counter
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Iterable, Sequence
 from contextlib import suppress
-from itertools import count
 from typing import Any
 
 import torch
 
 from laconic import _device
 from laconic._channel import group
+from laconic._checksums import Checksum
 from laconic._exchange import sharded
+from laconic._recovery import state_bytes
 from laconic._recovery.saved_state import SavedState
+from laconic._recovery.shard_writes import Shards
 from laconic._script.saved_numbers import Unread
 
 MOMENTS = "exp_avg", "exp_avg_sq", "max_exp_avg_sq", "momentum_buffer"
@@ -31,13 +33,6 @@ COPIED_MAX = 64 << 20
 OF_FREE_MEMORY = 0.25
 """A larger copy may take this share of a GPU's free memory."""
 
-Shards = list[tuple[torch.Tensor, torch.Tensor]]
-"""Each one's place in a whole tensor, and its values."""
-
-_saves = count()
-_shards: dict[int, Shards] = {}
-"""By the number of a save, this process's shards that are still to be written."""
-
 
 class Detached:
     """A state that no longer needs the training's thread."""
@@ -47,35 +42,36 @@ class Detached:
     ) -> None:
         """tensors: those of the state. shards: None if no process has any."""
         self._state, self._tensors, self._devices, self._shards = state, tensors, devices, shards
-        self._number: int | None = None
 
     def offer_shards(self) -> None:
         """Each process that has this state calls it before `write`."""
-        if self._shards is not None:
-            self._number = next(_saves)
-            _shards[self._number], self._shards = self._shards, None
-            group.current.barrier()
+        if self._shards:
+            self._shards.offer()
 
-    def write(self, write: Callable[[SavedState], None]) -> None:
+    def write(self, path: str, checksum: Checksum) -> None:
         """For the leader's thread."""
-        if self._number is not None:
-            try:
-                have_written = group.current.ask_followers(self._number)
-            finally:
-                write_shards(self._number)
-            if not all(have_written):
-                raise RuntimeError("a process of the worker could not read its shards")
         with _device.own_streams(self._devices), _device.unlocked_downloads(self._tensors):
-            write(self._state)
+            state_bytes.write(self._state, path, self._shards, checksum)
 
 
-def write_shards(number: int) -> bool:
-    """Copies this process's rows of a save to the file that the group shares. For a second thread."""
-    shards = _shards.pop(number)
-    with _device.own_streams(_device.devices_of(values for _, values in shards)):
-        for place, values in shards:
-            _device.download_into(place, values)
-    return True
+def write_now(saved: SavedState, path: str, is_sharded: bool) -> None:
+    """Writes a state that cannot be detached. is_sharded: whether all processes make this call."""
+    divided: dict[int, torch.Tensor] = {}
+    if is_sharded:
+        sharded.replaced(saved, lambda each: divided.setdefault(id(each), each))
+    if not divided:
+        if not group.current.process:
+            state_bytes.write(saved, path)
+        return
+    own = {key: sharded.local(each) for key, each in divided.items()}
+    _device.hand_over(_device.devices_of(own.values()))
+    shards = Shards(divided, own)
+    shards.offer()
+    try:
+        if not group.current.process:
+            state_bytes.write(sharded.replaced(saved, lambda each: shards.wholes[id(each)]), path, shards)
+    finally:
+        group.current.barrier()
 
 
 def detached(saved: SavedState, devices: Sequence[torch.device], may_mix: bool, is_sharded: bool) -> Detached | None:
@@ -105,8 +101,9 @@ def detached(saved: SavedState, devices: Sequence[torch.device], may_mix: bool, 
         return None
     devices = list(dict.fromkeys([*devices, *_device.devices_of(own.values())]))
     _device.hand_over(devices)
-    shards = _divide({key: each for key, each in parts.items() if sharded.is_sharded(each)}, own)
-    parts.update(own)
+    divided = {key: each for key, each in parts.items() if sharded.is_sharded(each)}
+    shards = Shards(divided, own) if divided else None
+    parts.update({**own, **(shards.wholes if shards else {})})
 
     class Reader(pickle.Unpickler):
         def persistent_load(self, key: int) -> Any:
@@ -143,20 +140,6 @@ def _have_room(tensors: Iterable[torch.Tensor]) -> bool:
 def _free(device: torch.device) -> int:
     """0 for the host, where a copy would stop the training."""
     return sum(each["totalBytes"] - each["usedBytes"] for each in _device.gpu_memory([device]) or ())
-
-
-def _divide(divided: dict[int, torch.Tensor], own: dict[int, torch.Tensor]) -> Shards | None:
-    """Replaces this process's rows in `own` by whole tensors on the disk, which `write_shards` will fill."""
-    if not divided:
-        return None
-    wholes = dict(zip(divided, sharded.on_disk([(each.shape, each.dtype) for each in divided.values()])))
-    shards = [
-        (sharded.part(wholes[key], each), own[key].detach())
-        for key, each in divided.items()
-        if sharded.is_first_holder(each)
-    ]
-    own.update(wholes)
-    return shards
 
 
 def _moments_of(saved: SavedState) -> dict[int, torch.Tensor]:

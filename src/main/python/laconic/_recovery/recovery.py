@@ -14,7 +14,7 @@ from typing import Any
 
 from laconic._channel import group
 from laconic._data import generators
-from laconic._recovery import live_state, moments, site_identity, site_state
+from laconic._recovery import moments, shard_writes, site_identity, site_state
 from laconic._recovery.checkpoint import StateFiles
 from laconic._recovery.damage import Damage
 from laconic._recovery.loop_parts import LoopParts
@@ -57,10 +57,10 @@ class Recovery:
         # makes a site's noise new in each process: equal noise in two updates would cancel
         self.salt: tuple[int, ...] = ()
 
-    def answer_leader(self, question: int | list[moments.Part]) -> object:
-        """In a follower's thread. question: the number of a save, or what a returning worker has asked for."""
-        if isinstance(question, int):
-            return live_state.write_shards(question)
+    def answer_leader(self, question: shard_writes.Write | shard_writes.Forget | list[moments.Part]) -> object:
+        """In a follower's thread. question: about a save, or what a returning worker has asked for."""
+        if not isinstance(question, list):
+            return shard_writes.answer(question)
         return moments.answer_leader(self._objects.optimizers, question)
 
     def prepare(self, request: Request) -> dict[str, Any]:

@@ -61,7 +61,7 @@ class BestCheckpoint:
         try:
             with open(aside, "wb") as file:
                 torch.save(content, file)
-            _checksums.add(aside)
+            _checksums.Checksum().add_to(aside)
             os.replace(aside, self.path)
         except (OSError, RuntimeError) as error:  # `torch.save` hides the system's error behind one of its own.
             with suppress(OSError):
