@@ -32,7 +32,7 @@ faults: ""
 # For each machine. The memory includes /dev/shm. Processors and disk are requests; GKE Autopilot also makes them limits.
 cpu: 500m
 memory: 4Gi
-# With Adam a machine needs 44 bytes a parameter, and room for its downloads.
+# With Adam a machine needs 32 bytes a parameter, and room for its downloads.
 disk: 10Gi
 # With several GPUs the script runs once for each, as under torchrun. The option --processes-per-worker gives another number.
 gpus: 0
@@ -61,7 +61,7 @@ noticeSeconds: 60
 # A pod is replaced so long after Kubernetes has found its node unreachable.
 deadNodeSeconds: 10
 
-# The keeper has the run's only volume, with the checkpoint and the result. It needs 50 bytes a parameter, and room for the script's files.
+# The keeper has the run's only volume, with the checkpoint and the result. It needs 40 bytes a parameter, and room for the script's files.
 keeper:
   storage: 20Gi
   # Empty for the cluster's default. Take a class whose volumes can move to another node.

@@ -15,12 +15,17 @@ public final class FileRing implements Ring {
     /** The bytes that have been used so far, in all laps. */
     private long end;
 
+    private boolean isClosed;
+
     public FileRing(long capacity) {
         this.capacity = capacity;
     }
 
     @Override
     public synchronized Entry put(byte[] bytes) {
+        if (isClosed) {
+            return new Stored(Long.MIN_VALUE, 0);
+        }
         long left = capacity - end % capacity;
         long position = bytes.length > left ? end + left : end;
         end = position + bytes.length;
@@ -35,7 +40,7 @@ public final class FileRing implements Ring {
 
     @Override
     public synchronized void close() {
-        end += capacity + 1;
+        isClosed = true;
         if (file != null) {
             file.close();
         }
@@ -54,7 +59,7 @@ public final class FileRing implements Ring {
         @Override
         public boolean isKept() {
             synchronized (FileRing.this) {
-                return position >= end - capacity;
+                return !isClosed && position >= end - capacity;
             }
         }
 

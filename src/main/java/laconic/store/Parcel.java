@@ -80,15 +80,22 @@ public final class Parcel implements Closeable {
         files.putAll(list(prefix, folder, isWanted));
     }
 
-    /** As {@link #add}, for a few files that belong together. They are opened now, so their owner may replace or delete them. */
+    /**
+     * As {@link #add}, for a few files that belong together. They are opened now, so their owner may replace or delete them. A file that
+     * takes another's place meanwhile is not missed.
+     */
     public void hold(String prefix, Path folder, Predicate<String> isWanted) throws IOException {
-        for (Map.Entry<String, Path> each : list(prefix, folder, isWanted).entrySet()) {
+        Map<String, Path> found = list(prefix, folder, isWanted.and(name -> !held.containsKey(prefix + name)));
+        for (Map.Entry<String, Path> each : found.entrySet()) {
             try {
                 held.put(each.getKey(), Opened.of(each.getValue()));
                 files.put(each.getKey(), each.getValue());
             } catch (NoSuchFileException e) {
                 continue; // Its owner needs it no more.
             }
+        }
+        if (!found.isEmpty()) {
+            hold(prefix, folder, isWanted);
         }
     }
 

@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.zip.CRC32C;
@@ -21,6 +22,8 @@ import laconic.compress.coding.SavedState;
  * record has several parts, and may be longer than an array. Its layout: the parts' total size in the file (8 bytes, little-endian) and a
  * checksum; then each part's length (4 bytes), bytes and checksum. Each checksum (4 bytes) is the CRC-32C of the record's number in the
  * file and of the record's preceding bytes, without other checksums. From format 5 on, the format's number follows the record's.
+ *
+ * <p>A script reads the round of a worker's checkpoint from the start of the first part: see {@code large_states.py}.
  *
  * <p>Files of the first format do not begin with its name. Their records have one part, shorter than an array: its length (4 bytes), a
  * checksum of that, its bytes, and a checksum of these. They are read and never written.
@@ -34,6 +37,8 @@ final class RecordFile implements Closeable {
 
     /** Bytes that are read or written at a time: the JDK copies them to a buffer outside the heap. */
     private static final int CHUNK_BYTES = 1 << 16;
+
+    private static final byte[] ZEROS = new byte[CHUNK_BYTES];
 
     /** The large parts of a longer record stay in the file until they are needed. */
     private static final int IN_MEMORY_BYTES = 8 << 20;
@@ -144,7 +149,10 @@ final class RecordFile implements Closeable {
             int fits = Math.min(chunk.remaining(), bytes.length - at);
             chunk.put(bytes, at, fits);
             at += fits;
-            if (!chunk.hasRemaining()) {
+            if (!chunk.hasRemaining() && at < bytes.length && Arrays.equals(chunk.array(), ZEROS)) {
+                channel.position(channel.position() + CHUNK_BYTES); // The next bytes make this a hole in the file.
+                chunk.clear();
+            } else if (!chunk.hasRemaining()) {
                 flush();
             }
         }
@@ -224,7 +232,7 @@ final class RecordFile implements Closeable {
             return Chunks.Chunk.of(bytes);
         }
         lazyFile = lazyFile == null ? OpenFile.of(path) : lazyFile;
-        return lazyFile.chunk(position, size);
+        return new Chunks.Chunk(size, new Chunks.InFile(lazyFile.chunk(position, size), lazyFile::close));
     }
 
     private SavedState nextOfFirst(String what) throws IOException {

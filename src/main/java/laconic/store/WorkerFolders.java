@@ -183,7 +183,12 @@ public record WorkerFolders(Path root) {
     public static long intactRound(Path folder) {
         try {
             SavedState saved = new CheckpointFiles(folder, 0).read();
-            return saved == null ? 0 : new StateReader(saved).number();
+            if (saved == null) {
+                return 0;
+            }
+            long round = new StateReader(saved).number();
+            saved.release();
+            return round;
         } catch (WorkerDisk.Failure | DecodeException e) {
             return 0;
         }

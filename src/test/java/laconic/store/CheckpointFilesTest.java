@@ -6,11 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import java.nio.channels.ClosedChannelException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import laconic.compress.coding.Chunks;
 import laconic.compress.coding.SavedState;
@@ -18,6 +21,8 @@ import laconic.compress.coding.StateReader;
 import laconic.compress.coding.StateWriter;
 import laconic.node.WorkerDisk;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.slf4j.LoggerFactory;
@@ -51,6 +56,22 @@ class CheckpointFilesTest {
         assertThat(read(2)).isEqualTo(20);
         Files.delete(older);
         assertThatThrownBy(() -> read(2)).isInstanceOf(WorkerDisk.Failure.class);
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void zerosTakeLittleDiskAndAReleasedCheckpointHoldsNoFile() throws Exception {
+        byte[] bytes = new byte[9 << 20];
+        bytes[5_000_000] = 7;
+        CheckpointFiles files = new CheckpointFiles(folder, 0);
+        files.write(new SavedState(List.of(bytes)));
+
+        Process du = new ProcessBuilder("du", "-k", files.file().toString()).start();
+        assertThat(Long.parseLong(du.inputReader().readLine().split("\t")[0])).isLessThan(500);
+        SavedState saved = files.read();
+        assertThat(Arrays.mismatch(saved.chunks().toBytes(), bytes)).isEqualTo(-1);
+        saved.release();
+        assertThatThrownBy(() -> saved.chunks().toBytes()).hasCauseInstanceOf(ClosedChannelException.class);
     }
 
     @Test

@@ -36,6 +36,15 @@ public record Chunks(List<Chunk> all) {
         }
     }
 
+    /** The source of a chunk in a file that stays open until {@code close} runs. */
+    public record InFile(Chunk chunk, Runnable close) implements Supplier<byte[]> {
+
+        @Override
+        public byte[] get() {
+            return chunk.bytes();
+        }
+    }
+
     /** Collects chunks as they arrive. A host with a disk stores them there. */
     public interface Spool {
 

@@ -43,6 +43,15 @@ public record SavedState(Chunks chunks, int format, boolean borrowed) {
         return borrowed ? new SavedState(parts(), format) : this;
     }
 
+    /** Closes the file from which this state is read. Else that file stays on the disk until a garbage collection, even if it is replaced. */
+    public void release() {
+        for (Chunks.Chunk each : chunks.all()) {
+            if (each.source() instanceof Chunks.InFile held) {
+                held.close().run();
+            }
+        }
+    }
+
     @Override
     public String toString() {
         return length() + " bytes";

@@ -40,6 +40,7 @@ import laconic.script.process.ModelProcesses;
 import laconic.script.process.ScriptModel;
 import laconic.script.process.child.MachineResources;
 import laconic.store.CheckpointFolders;
+import laconic.store.FolderRoom;
 import laconic.store.WorkerFolders;
 
 /**
@@ -354,6 +355,29 @@ public final class Trial implements NodeFactory {
         } else if (memory.ranged() && dimension() > RangeRules.LARGE) {
             MachineResources.keepHeapSmall(here.transientShare(hub, workers, isAlone()), experiment.localDelay() != 0);
         }
+    }
+
+    /**
+     * Refuses a large model of a training loop if this machine's disks have no room for it. A smaller one trains on a full disk, too.
+     *
+     * @param results the parent of this machine's run directories; empty for none
+     * @param leads whether the run directory is on this machine
+     * @return the lines that tell this machine's need
+     * @throws BadInputException that names the folder
+     */
+    public List<String> planDisk(int workers, Optional<Path> results, boolean leads) {
+        if (!experiment.hasLoop() || !runsScripts() || workers == 0 || dimension() <= RangeRules.LARGE) {
+            return List.of();
+        }
+        DiskPlan plan = DiskPlan.of(
+                experiment, dimension(), script().map(it -> it.description().moments()), hasLoopCheckpoints(), workers);
+        return Optional.ofNullable(host.storage().folder().get())
+                .flatMap(FolderRoom::of)
+                .flatMap(state -> FolderRoom.of(Path.of(System.getProperty("java.io.tmpdir")))
+                        .map(temporary ->
+                                new DiskPlan.Folders(state, temporary, results.flatMap(FolderRoom::of), leads)))
+                .map(plan::check)
+                .orElse(List.of());
     }
 
     /** Whether a script's model has all its nodes in this JVM. */

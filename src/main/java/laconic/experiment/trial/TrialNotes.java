@@ -42,6 +42,19 @@ final class TrialNotes {
                 + (script ? Count.of(dimension, "parameter") : "d = " + dimension) + ", seed " + experiment.seed();
     }
 
+    private static String disk(Experiment experiment, Workload workload, boolean isAlone) {
+        boolean hasCheckpoints = !isAlone && (experiment.slices() > 0 || experiment.gossips());
+        DiskPlan plan = DiskPlan.of(
+                experiment,
+                workload.problem().dimension(),
+                workload.script().map(it -> it.description().moments()),
+                hasCheckpoints,
+                isAlone ? workload.problem().n() : 1);
+        return "up to " + MemoryPlan.size(plan.peak()) + (isAlone ? "" : " on a machine with one worker")
+                + (workload.script().isEmpty() ? " and Adam" : "")
+                + (hasCheckpoints ? "" : ", besides the run's checkpoint");
+    }
+
     /** As {@link Trial#notes}. */
     static List<String> computed(Experiment experiment, Method method, Workload workload) {
         Problem problem = workload.problem();
@@ -78,6 +91,9 @@ final class TrialNotes {
                         .map(SliceMemory::text)
                         .orElseGet(() -> isAlone ? it.inOneJvm() : it.onCluster()))
                 .ifPresent(need -> notes.add("memory = " + need));
+        if (experiment.hasLoop() && workload.memory().isPresent()) {
+            notes.add("disk = " + disk(experiment, workload, isAlone));
+        }
         IntSummaryStatistics rows = IntStream.range(0, problem.n())
                 .map(i -> problem.local(i).rows())
                 .summaryStatistics();

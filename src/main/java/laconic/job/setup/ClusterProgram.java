@@ -27,6 +27,8 @@ import laconic.process.Scripts;
 import laconic.report.Recorder;
 import laconic.report.metrics.RunOutline;
 import laconic.store.WorkerFolders;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Assembles submitted experiments on a cluster member. Data files are searched at the given path, then by name in the member's working
@@ -40,6 +42,7 @@ public class ClusterProgram implements Program.Assembler {
      */
     private static final String COMPUTES_AS = "0.1";
 
+    private static final Logger NOTICES = LoggerFactory.getLogger("laconic.notice");
     private static final String SUBMITTED = "the submitted experiment";
 
     private final boolean hosts;
@@ -193,6 +196,7 @@ public class ClusterProgram implements Program.Assembler {
      */
     protected void prepare(Trial trial, String text, List<Integer> nodes, Supplier<Path> folder) {
         trial.planMemory(nodes.isEmpty(), nodes);
+        trial.planDisk(nodes.size(), Optional.empty(), false).forEach(NOTICES::info);
         trial.processes().ifPresent(each -> each.setMachineName(MachineName.ofHost()));
     }
 

@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -75,6 +76,7 @@ public final class JoinWorkers extends ClusterProgram {
     private final JoinMembers members;
     private final Setting setting;
     private final Set<String> toldFaults = ConcurrentHashMap.newKeySet();
+    private final AtomicBoolean hasToldDisk = new AtomicBoolean();
     private final CompletableFuture<Report.ModelFile> exported = new CompletableFuture<>();
     private final CompletableFuture<String> tooSmall = new CompletableFuture<>();
     private final CompletableFuture<String> refusal = new CompletableFuture<>();
@@ -85,7 +87,11 @@ public final class JoinWorkers extends ClusterProgram {
     private volatile Optional<Kept> kept = Optional.empty();
 
     public JoinWorkers(JoinSetup setup, JoinMembers members, Setting setting) {
-        super(true, false, setup.scripts(setting.variables, members.worker().recovery().workers()), members.endpoint());
+        super(
+                true,
+                false,
+                setup.scripts(setting.variables, members.worker().recovery().workers()),
+                members.endpoint());
         this.setup = setup;
         this.members = members;
         this.setting = setting;
@@ -168,7 +174,7 @@ public final class JoinWorkers extends ClusterProgram {
     @Override
     protected void prepare(Trial trial, String text, List<Integer> nodes, Supplier<Path> folder) {
         setting.admission.accept(trial.experiment(), nodes);
-        planMemory(trial, nodes);
+        planRoom(trial, nodes);
         trial.processes().ifPresent(each -> each.setMachineName(tag.orElse(setup.machine())));
         trial.processes().filter(each -> setup.continues()).ifPresent(ModelProcesses::markContinued);
         trial.processes().filter(each -> !setting.isBesideServer).ifPresent(ModelProcesses::markLeavingIfRefused);
@@ -202,9 +208,13 @@ public final class JoinWorkers extends ClusterProgram {
         }
     }
 
-    private void planMemory(Trial trial, List<Integer> nodes) {
+    private void planRoom(Trial trial, List<Integer> nodes) {
         try {
             trial.planMemory(setting.isBesideServer, nodes);
+            List<String> disk = trial.planDisk(nodes.size(), Optional.of(setting.spareParent), setting.isBesideServer);
+            if (!hasToldDisk.getAndSet(true)) {
+                disk.forEach(setup.notices());
+            }
         } catch (BadInputException e) {
             withdraw(e);
             // The server must learn the reason first. It then ends a new run on all machines.
@@ -214,7 +224,7 @@ public final class JoinWorkers extends ClusterProgram {
         }
     }
 
-    /** Completes with a sentence if this machine has declined its workers for lack of memory. */
+    /** Completes with a sentence if this machine has declined its workers for lack of memory or disk. */
     CompletableFuture<String> tooSmall() {
         return tooSmall;
     }

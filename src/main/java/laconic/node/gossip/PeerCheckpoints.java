@@ -54,7 +54,8 @@ final class PeerCheckpoints {
         boolean mayWrite = next != tick && tick >= 0 && !data.skipsCheckpoint(next);
         boolean isRegular = mayWrite && schedule.advance(tick, next, began);
         boolean isWanted = mayWrite && data.wantsCheckpoint(next);
-        boolean isStopping = requestedAt != null && began - requestedAt < STOP_NANOS + Plan.nanosFor(model.length()) && next > tick;
+        boolean isStopping =
+                requestedAt != null && began - requestedAt < STOP_NANOS + Plan.nanosFor(model.length()) && next > tick;
         tick = next;
         if (isWanted || isRegular && !isStopping) {
             Optional<String> failure = attempt(next, out);
@@ -96,8 +97,9 @@ final class PeerCheckpoints {
      * @param stored gets the model. A failure may leave a part of the model there
      */
     Stored read(StateVector stored, Outbox out) {
+        SavedState saved = null;
         try {
-            SavedState saved = disk.read();
+            saved = disk.read();
             if (saved == null) {
                 return null;
             }
@@ -109,6 +111,8 @@ final class PeerCheckpoints {
         } catch (WorkerDisk.Failure | DecodeException e) {
             warn("read its checkpoint: " + WorkerDisk.whyUnread(e), out);
             return null;
+        } finally {
+            Optional.ofNullable(saved).ifPresent(SavedState::release);
         }
     }
 

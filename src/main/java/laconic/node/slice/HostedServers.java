@@ -30,7 +30,7 @@ final class HostedServers {
     private final List<SliceWorker> workers;
     private final SortedMap<Integer, SliceServer> servers = new TreeMap<>();
 
-    /** The old answers for machines that return; null for none. More than a model's bytes would save nothing. */
+    /** The old answers for machines that return; null for none. */
     private final Ring answers;
 
     /** The unfinished handover of each slice that has left this node. */

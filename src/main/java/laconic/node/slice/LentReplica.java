@@ -1,5 +1,6 @@
 package laconic.node.slice;
 
+import java.util.List;
 import java.util.stream.IntStream;
 import laconic.compress.coding.Chunks;
 import laconic.compress.coding.Ring;
@@ -17,16 +18,23 @@ final class LentReplica {
 
     private final Ring aside;
 
-    private LentReplica(Chunks chunks, Ring aside) {
+    private final boolean isLast;
+
+    private LentReplica(Chunks chunks, Ring aside, boolean isLast) {
         unwritten = chunks.all().toArray(Chunks.Chunk[]::new);
         this.aside = aside;
+        this.isLast = isLast;
     }
 
-    /** Adds a replica to a state, which may be read once. */
-    static void save(Replica replica, Ring aside, StateWriter state) {
+    /** Adds replicas to a state, which may be read once. The ring is closed at that reading's end, so the script's state finds room. */
+    static void save(List<Replica> replicas, Ring aside, StateWriter state) {
+        replicas.forEach(each -> save(each, aside, state, each == replicas.getLast()));
+    }
+
+    private static void save(Replica replica, Ring aside, StateWriter state, boolean isLast) {
         StateWriter own = new StateWriter().borrowing(true);
         replica.save(own);
-        LentReplica lent = new LentReplica(own.saved().chunks(), aside);
+        LentReplica lent = new LentReplica(own.saved().chunks(), aside, isLast);
         IntStream.range(0, lent.unwritten.length)
                 .forEach(k -> state.rest(new Chunks.Chunk(lent.unwritten[k].length(), () -> lent.take(k))));
         replica.lend(lent::putAside);
@@ -35,6 +43,9 @@ final class LentReplica {
     private synchronized byte[] take(int index) {
         byte[] bytes = unwritten[index].bytes();
         unwritten[index] = null;
+        if (isLast && index == unwritten.length - 1) {
+            aside.close();
+        }
         return bytes;
     }
 

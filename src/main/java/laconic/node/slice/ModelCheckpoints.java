@@ -49,8 +49,9 @@ final class ModelCheckpoints {
     /** Loads an earlier process's checkpoint into the slice workers, if there is one. */
     void read(List<SliceWorker> slices, Outbox out) {
         schedule.restart(out.nanos());
+        SavedState saved = null;
         try {
-            SavedState saved = disk.read();
+            saved = disk.read();
             if (saved == null) {
                 return;
             }
@@ -68,6 +69,8 @@ final class ModelCheckpoints {
         } catch (WorkerDisk.Failure | DecodeException e) {
             model(slices).forEach(Replica::restart);
             warn("read its checkpoint: " + WorkerDisk.whyUnread(e), out);
+        } finally {
+            Optional.ofNullable(saved).ifPresent(SavedState::release);
         }
     }
 
@@ -99,7 +102,11 @@ final class ModelCheckpoints {
         // After a failure the loop must keep the state that belongs to the last intact checkpoint.
         aside = setup.fetchesInPlace() && !wanted && failure.isEmpty() ? disk.ring(Long.MAX_VALUE / 2) : null;
         StateWriter state = new StateWriter().borrowing(true).number(round);
-        model(slices).forEach(aside == null ? each -> each.save(state) : each -> LentReplica.save(each, aside, state));
+        if (aside == null) {
+            model(slices).forEach(each -> each.save(state));
+        } else {
+            LentReplica.save(model(slices), aside, state);
+        }
         writing = disk.writeLater(state.saved());
         if (aside == null) {
             awaitWrite(out);

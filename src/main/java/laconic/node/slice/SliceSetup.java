@@ -58,6 +58,14 @@ public record SliceSetup(
                 && cadence.atEachPause().lastIncluded(round + 1) <= round;
     }
 
+    /**
+     * The room for old answers. More than the model's bytes would save nothing. With an eighth less, a machine that trains with Adam stays
+     * below 32 bytes a parameter.
+     */
+    public static long answerBytes(long modelBytes) {
+        return modelBytes - modelBytes / 8;
+    }
+
     /** The size of a worker's replicas. */
     long modelBytes() {
         long each = slices.methods().get(0).streams().get(0).isPacked() ? Float.BYTES : Double.BYTES;

@@ -123,7 +123,7 @@ public final class SlicedNode implements Node {
                 this::checkpointIfDue,
                 round -> setup.allowsEarlyUplinks(round) && assignment.frozen().isEmpty());
         boolean isLarge = slices.methods().get(0) instanceof RangedMethod; // Else a server's heap has the old answers.
-        Ring answers = setup.fetchesInPlace() && isLarge ? disk.ring(setup.modelBytes()) : null;
+        Ring answers = setup.fetchesInPlace() && isLarge ? disk.ring(SliceSetup.answerBytes(setup.modelBytes())) : null;
         for (int s = 0; s < slices.count(); s++) {
             ServerMethod method = slices.methods().get(s);
             Plan plan = setup.plans().apply(s);

@@ -33,6 +33,7 @@ import laconic.script.vector.StoredVector;
  * @param learningRate of such a loop's optimizer; else empty
  * @param memory the process's memory use in bytes; 0 if not reported
  * @param leastMemory the bytes that a training loop certainly needs for itself when it trains; 0 if not reported
+ * @param moments of a training loop's optimizers
  * @param hasFloat64 whether a training loop has a float64 parameter
  * @param precision in which the process exchanges its parameters
  * @param device where the process computes
@@ -56,9 +57,13 @@ public record ModelDescription(
         OptionalDouble learningRate,
         long memory,
         long leastMemory,
+        Moments moments,
         boolean hasFloat64,
         Precision precision,
         Device device) {
+
+    /** The bytes of the moments in a saved state, as far as they are known before the first step. */
+    public record Moments(long least, long likely) {}
 
     /** The most parameters of a model that is held in one array. */
     public static final int ARRAY_MAX = Integer.MAX_VALUE - VectorTransfer.BLOCK * 2;
@@ -147,6 +152,9 @@ public record ModelDescription(
                         .findAny(),
                 begun.path("memory").asLong(),
                 begun.path("least_memory").asLong(),
+                new Moments(
+                        begun.path("least_moments").asLong(),
+                        begun.path("likely_moments").asLong()),
                 begun.path("float64").asBoolean(),
                 precision,
                 new Device(
