@@ -4,8 +4,10 @@ import threading
 from types import SimpleNamespace
 
 import pytest
+import torch
 
-from laconic import _work
+from laconic import _checksums, _work
+from laconic._recovery import state_bytes
 from laconic._work import Name
 
 END = {"work": ""}
@@ -42,14 +44,26 @@ def test_large_work_is_told_at_once_and_then_each_second_if_it_moves(lines, cloc
     assert lines[-1] == END
 
 
+def test_a_state_is_told_with_its_size_when_it_is_saved_and_checked(lines, monkeypatch, tmp_path):
+    monkeypatch.setattr(_work, "LARGE_BYTES", 1000)
+    monkeypatch.setattr(_work, "EVERY_SECONDS", 0)
+    path = tmp_path / "state"
+    state_bytes.write({"states": {"adam": {"state": {0: {"exp_avg": torch.ones(1000)}}}}}, str(path))
+    assert lines[-2:] == [{"work": Name.WRITE_STATE, "done": path.stat().st_size, "total": 4000}, END]
+    _checksums.Checksum().add_to(str(path))
+    assert not _checksums.is_damaged(str(path))
+    assert lines[-2]["work"] == Name.CHECK_STATE
+    assert 4000 < lines[-2]["done"] == lines[-2]["total"]
+
+
 def test_the_outer_work_returns_after_an_error_in_the_inner(lines, clock):
     with _work.doing(Name.BARRIER, 8, counts_bytes=False) as barrier:
         clock.now += 1
         barrier.add(2)
-        with pytest.raises(OSError), _work.doing(Name.LOAD_MODEL, 10**9):
+        with pytest.raises(OSError), _work.doing(Name.READ_STATE, 10**9):
             raise OSError
     outer = {"work": Name.BARRIER, "done": 2, "total": 8, "parts": 1}
-    assert lines == [outer, {"work": Name.LOAD_MODEL, "done": 0, "total": 10**9}, outer, END]
+    assert lines == [outer, {"work": Name.READ_STATE, "done": 0, "total": 10**9}, outer, END]
 
 
 def test_a_save_beside_the_training_is_told_only_while_it_is_awaited(lines, clock, monkeypatch):

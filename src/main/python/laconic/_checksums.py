@@ -9,7 +9,10 @@ from __future__ import annotations
 
 import os
 import zlib
+from collections.abc import Callable
 from typing import BinaryIO
+
+from laconic import _work
 
 BLOCK_BYTES = 8 << 20
 
@@ -25,17 +28,17 @@ class Checksum:
     def __init__(self) -> None:
         self._crc = self._length = 0
 
-    def follow(self, file: BinaryIO) -> None:
+    def follow(self, file: BinaryIO, on_read: Callable[[int], None] = lambda _: None) -> None:
         """Reads what has been written since the last call, up to the file's position."""
         file.flush()
         end = max(self._length, file.tell() - len(NO_COMMENT))
-        self._crc, self._length = _crc(file, self._length, end, self._crc), end
+        self._crc, self._length = _crc(file, self._length, end, on_read, self._crc), end
 
     def add_to(self, path: str) -> None:
         """Call it when `torch.save` has closed the file."""
         with open(path, "r+b") as file:
-            file.seek(0, os.SEEK_END)
-            self.follow(file)
+            with _work.doing(_work.Name.CHECK_STATE, file.seek(0, os.SEEK_END) - self._length) as work:
+                self.follow(file, work.add)
             file.seek(self._length)
             file.write(_comment(self._crc))
 
@@ -50,16 +53,19 @@ def is_damaged(path: str) -> bool:
             if len(end) == END_RECORD_BYTES and end.startswith(END_RECORD_BEGIN) and end.endswith(NO_COMMENT):
                 return False
             length = file.seek(max(0, size - len(_comment(0))))
-            return _comment(_crc(file, 0, length)) != file.read()
+            with _work.doing(_work.Name.CHECK_STATE, length) as work:
+                return _comment(_crc(file, 0, length, work.add)) != file.read()
     except FileNotFoundError:
         raise
     except OSError:
         return True
 
 
-def _crc(file: BinaryIO, start: int, end: int, crc: int = 0) -> int:
+def _crc(file: BinaryIO, start: int, end: int, on_read: Callable[[int], None], crc: int = 0) -> int:
     for at in range(start, end, BLOCK_BYTES):
-        crc = zlib.crc32(os.pread(file.fileno(), min(BLOCK_BYTES, end - at), at), crc)
+        count = min(BLOCK_BYTES, end - at)
+        crc = zlib.crc32(os.pread(file.fileno(), count, at), crc)
+        on_read(count)
     return crc
 
 

@@ -20,8 +20,6 @@ LARGE_BYTES = 100_000_000
 
 
 class Name(StrEnum):
-    SEND_MODEL = "reading the script's model"
-    LOAD_MODEL = "loading the model into the script"
     WRITE_MODEL = "writing the model file"
     WRITE_STATE = "saving the script's state"
     CHECK_STATE = "checking the script's state"
@@ -81,15 +79,18 @@ def connect(send: Callable[[dict[str, Any]], None]) -> None:
 
 
 @contextmanager
-def doing(name: Name, total: int = 0, counts_bytes: bool = True) -> Iterator[Work]:
-    """The work of another thread runs beside the training. It is told only while `join` waits for it."""
+def doing(name: Name, total: int = 0, counts_bytes: bool = True, is_long: bool = False) -> Iterator[Work]:
+    """The work of another thread runs beside the training. It is told only while `join` waits for it.
+
+    is_long: whether it may take long, although it counts nothing.
+    """
     thread, work = threading.get_ident(), Work(name, total, counts_bytes)
     teller = _teller if _teller and _teller.thread == thread else None
     if teller and not any(owner == thread for owner, _ in _open.copy()):
         teller.due = time.monotonic() + EVERY_SECONDS
     _open.append((thread, work))
     try:
-        if teller and counts_bytes and total >= LARGE_BYTES:
+        if teller and (is_long or counts_bytes and total >= LARGE_BYTES):
             teller.tell(thread, is_urgent=True)
         yield work
     finally:

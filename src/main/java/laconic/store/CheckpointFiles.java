@@ -26,6 +26,7 @@ import java.util.function.BooleanSupplier;
 import laconic.compress.coding.Ring;
 import laconic.compress.coding.SavedState;
 import laconic.node.WorkerDisk;
+import laconic.process.Work;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -104,7 +105,7 @@ record CheckpointFiles(Path folder, int worker) implements WorkerDisk {
 
         @Override
         public long await() throws Failure {
-            try {
+            try (Work _ = Work.begin("writing the checkpoint")) {
                 return nanos.join();
             } catch (CompletionException e) {
                 if (e.getCause() instanceof TimeoutException) {

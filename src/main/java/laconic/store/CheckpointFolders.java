@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 import laconic.compress.coding.Ring;
 import laconic.compress.coding.SavedState;
 import laconic.node.WorkerDisk;
+import laconic.process.Work;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -165,6 +166,12 @@ public final class CheckpointFolders implements WorkerDisk {
 
     @Override
     public SavedState read() throws Failure {
+        try (Work _ = Work.begin("reading the checkpoint")) {
+            return readNewer();
+        }
+    }
+
+    private SavedState readNewer() throws Failure {
         isInSpare = isNewer(spare(), usual.folder());
         isFailing = isInSpare;
         ownsSpare = isInSpare || Files.exists(spare.file());
@@ -185,10 +192,12 @@ public final class CheckpointFolders implements WorkerDisk {
                 .orElse(2 * modelBytes);
         Path file = usual.folder().resolve("probe-" + usual.worker() + ".tmp");
         try (FileChannel out = FileChannel.open(
-                file, StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.DELETE_ON_CLOSE)) {
+                file, StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.DELETE_ON_CLOSE);
+                Work work = Work.begin("trying whether the disk takes a checkpoint")) {
             ByteBuffer block = ByteBuffer.allocate(BLOCK);
             for (long left = modelBytes + state; left > 0; ) {
                 left -= out.write(block.clear().limit((int) Math.min(BLOCK, left)));
+                work.reach(modelBytes + state - left, modelBytes + state);
             }
             out.force(false);
             return Optional.empty();

@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.zip.CRC32C;
 import laconic.compress.coding.Chunks;
 import laconic.compress.coding.SavedState;
+import laconic.process.Work;
 
 /**
  * An append-only file of checksummed records, for checkpoints and logs. Only its owner may read it. It begins with its format's name. A
@@ -128,8 +129,11 @@ final class RecordFile implements Closeable {
         CRC32C crc = numbered();
         long length = record.length() + 2L * Integer.BYTES * record.parts().size();
         write(crc, buffer(Long.BYTES).putLong(length).array());
-        for (byte[] part : record.parts()) {
-            write(crc, buffer(Integer.BYTES).putInt(part.length).array(), part);
+        try (Work work = Work.begin("writing the checkpoint", Work.Kind.ASIDE, length)) {
+            for (byte[] part : record.parts()) {
+                write(crc, buffer(Integer.BYTES).putInt(part.length).array(), part);
+                work.add(part.length);
+            }
         }
         flush();
         records++;
@@ -206,14 +210,21 @@ final class RecordFile implements Closeable {
         if (!confirms(crc)) {
             throw unfinished(what + " is damaged: the checksum of its length is wrong", onlyZerosFollow());
         }
-        long end = channel.position() + length;
-        if (end > channel.size()) {
+        if (channel.position() + length > channel.size()) {
             throw unfinished(what + " is cut short", true);
         }
+        try (Work work = Work.begin("reading the checkpoint", Work.Kind.ASIDE, length)) {
+            return parts(what, length, crc, work);
+        }
+    }
+
+    private SavedState parts(String what, long length, CRC32C crc, Work work) throws IOException {
+        long end = channel.position() + length;
         List<Chunks.Chunk> parts = new ArrayList<>();
         for (long left = length; left > 0; ) {
             int size = fill(Integer.BYTES, crc).getInt();
             left -= 2L * Integer.BYTES + size;
+            work.reach(length - left, length);
             boolean fits = size >= 0 && left >= 0;
             parts.add(fits ? part(size, length, crc) : null);
             if (!fits || !confirms(crc)) {

@@ -16,7 +16,7 @@ from typing import Any
 
 import torch
 
-from laconic import _checksums, _device
+from laconic import _checksums, _device, _work
 from laconic._channel import group
 from laconic._recovery import live_state
 from laconic._recovery.large_states import LargeStates
@@ -45,7 +45,8 @@ def _read(path: str, devices: Sequence[torch.device], maps: bool) -> SavedState:
         return [saved.get("copies"), *(each.get("state") for each in optimizers)]
 
     maps = maps or bool(devices) and os.path.getsize(path) > MAPPED_BYTES
-    saved: SavedState = _device.load(path, devices, moments, maps)
+    with _work.doing(_work.Name.READ_STATE, is_long=os.path.getsize(path) >= _work.LARGE_BYTES):
+        saved: SavedState = _device.load(path, devices, moments, maps)
     # Only this machine's own processes have made these bytes: a state from a peer cannot hold the type `bytes`.
     saved["followers_drawn"] = [
         pickle.loads(each) if type(each) is bytes else each for each in saved.get("followers_drawn", ())
@@ -266,7 +267,7 @@ class StateFiles:
     def wait(self) -> None:
         """Returns when the last save is on the disk, or has failed."""
         if self._completing:
-            self._completing.join()
+            _work.join(self._completing)
 
     def _write(
         self,

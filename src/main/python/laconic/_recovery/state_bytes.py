@@ -9,6 +9,7 @@ from typing import Any, BinaryIO
 
 import torch
 
+from laconic import _work
 from laconic._checksums import Checksum
 from laconic._recovery.saved_state import SavedState
 from laconic._recovery.shard_writes import Shards
@@ -19,17 +20,25 @@ FOLLOWED_BYTES = 1 << 16
 
 def write(saved: SavedState, path: str, shards: Shards | None = None, checksum: Checksum | None = None) -> None:
     """checksum: follows the bytes while the system's cache has them. Else it must read them all later."""
-    with shards.writing() if shards else nullcontext():
+    with shards.writing() if shards else nullcontext(), _work.doing(_work.Name.WRITE_STATE, _size(saved)) as work:
         os.makedirs(os.path.dirname(path), 0o700, exist_ok=True)
         with open(path, "w+b") as file, _without_zip_checksums():
-            sink: Any = _Sink(file, shards, checksum)
+            sink: Any = _Sink(file, shards, checksum, work)
             torch.save(saved, sink)
+
+
+def _size(value: Any, depth: int = 8) -> int:
+    """The bytes of the tensors in nested dictionaries, which are nearly all of a large state."""
+    if isinstance(value, torch.Tensor):
+        return value.numel() * value.element_size()
+    return sum(_size(each, depth - 1) for each in value.values()) if isinstance(value, dict) and depth else 0
 
 
 class _Sink:
     """Stands for the file."""
 
-    def __init__(self, file: BinaryIO, shards: Shards | None, checksum: Checksum | None) -> None:
+    def __init__(self, file: BinaryIO, shards: Shards | None, checksum: Checksum | None, work: _work.Work) -> None:
+        self._work = work
         self._file, self._shards, self._checksum, self.flush = file, shards, checksum, file.flush
 
     def write(self, data: memoryview) -> None:
@@ -37,6 +46,7 @@ class _Sink:
             self._file.write(data)
         if self._checksum and len(data) >= FOLLOWED_BYTES:
             self._checksum.follow(self._file)
+        self._work.add(len(data))
 
 
 def _without_zip_checksums() -> AbstractContextManager[Any]:

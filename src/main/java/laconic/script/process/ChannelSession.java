@@ -52,7 +52,11 @@ final class ChannelSession {
                 work.onLine(line.fields());
                 return null;
             }
-            return line.fields().has("copy") ? transfer.onCopy(line.fields()) : listener.onProgress(line, same);
+            if (line.fields().has("copy")) {
+                work.onCopy(line.fields());
+                return transfer.onCopy(line.fields());
+            }
+            return listener.onProgress(line, same);
         });
     }
 
@@ -116,6 +120,7 @@ final class ChannelSession {
             precision = Precision.FLOAT64;
         }
         memory = new SharedMemory(file, range > 0 ? 2L * range : 2 * dimension + state, precision);
+        work.expectCopies((long) range * precision.bytes(), dimension * precision.bytes());
         transfer = range > 0
                 ? new VectorTransfer.ByRanges(memory, dimension, range, precision)
                 : new VectorTransfer.Whole(memory, (int) dimension);
@@ -142,6 +147,8 @@ final class ChannelSession {
     JsonNode ask(Map<String, Object> request, byte[] bytes) throws ProcessGoneException {
         try (Work _ = ScriptWork.of(request)) {
             return lines.ask(request, bytes).fields();
+        } finally {
+            work.endCopy();
         }
     }
 
