@@ -1,7 +1,10 @@
 package laconic.store;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.nio.file.Path;
 import laconic.math.FloatStore;
 
 /** A {@link FloatStore} in a temporary file. The operating system caches the file as far as memory allows. */
@@ -13,7 +16,16 @@ public final class FloatFile implements FloatStore {
     private static final ThreadLocal<ByteBuffer> BUFFER = ThreadLocal.withInitial(
             () -> ByteBuffer.allocateDirect(Float.BYTES * BLOCK).order(ByteOrder.nativeOrder()));
 
-    private final OpenFile file = OpenFile.temporary();
+    private final OpenFile file;
+
+    /** @param folder of the run's state; null for none. The temporary folder may be in memory, so it is the second choice */
+    public FloatFile(Path folder, long count) {
+        try {
+            file = folder == null ? OpenFile.temporary() : OpenFile.temporary(folder, Float.BYTES * count);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
 
     @Override
     public void read(long position, int count, float[] into, int at) {

@@ -45,14 +45,23 @@ public final class OpenFile implements Chunks.Spool {
     /** An empty file in the temporary folder. It has no name, so no kill leaves it behind. */
     public static OpenFile temporary() {
         try {
-            Path file = Files.createTempFile(TemporaryFolder.onDisk(), "", "");
-            try {
-                return new OpenFile(FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE), null);
-            } finally {
-                Files.delete(file);
-            }
+            return unnamed(TemporaryFolder.onDisk(), null);
         } catch (IOException e) {
             throw new UncheckedIOException(noRoom(e));
+        }
+    }
+
+    /** The same for so many bytes, in this folder unless the temporary one is better. */
+    static OpenFile temporary(Path folder, long bytes) throws IOException {
+        return Disks.orTemporary(folder, bytes).equals(folder) ? unnamed(folder, folder) : temporary();
+    }
+
+    private static OpenFile unnamed(Path parent, Path shown) throws IOException {
+        Path file = Files.createTempFile(parent, "", "");
+        try {
+            return new OpenFile(FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE), shown);
+        } finally {
+            Files.delete(file);
         }
     }
 

@@ -22,9 +22,10 @@ import laconic.store.FolderRoom;
  * @param model the initial model, and also a model file
  * @param checkpoint a worker's; 0 if only a server stores the model
  * @param answers a worker's file of old answers
+ * @param servers the vectors of servers that the memory has no room for
  * @param isSite whether the workers keep their earlier states, because no other machine has their own parts
  */
-record DiskPlan(long model, long checkpoint, Moments moments, long answers, boolean isSite, int workers) {
+record DiskPlan(long model, long checkpoint, Moments moments, long answers, long servers, boolean isSite, int workers) {
 
     /** As in {@code large_states.py}. A worker has up to four smaller states. */
     private static final long LARGE_STATE = 64 << 20;
@@ -74,8 +75,13 @@ record DiskPlan(long model, long checkpoint, Moments moments, long answers, bool
                 checkpoint,
                 moments.orElse(new Moments(0, 2 * model)),
                 experiment.gossips() ? 0 : SliceSetup.answerBytes(checkpoint),
+                0,
                 experiment.hasOwnData(),
                 workers);
+    }
+
+    DiskPlan withServers(long bytes) {
+        return new DiskPlan(model, checkpoint, moments, answers, bytes, isSite, workers);
     }
 
     /** The most that the machine with the run directory needs, on all its disks together. */
@@ -143,7 +149,7 @@ record DiskPlan(long model, long checkpoint, Moments moments, long answers, bool
                 folders.state,
                 "LACONIC_STATE",
                 Math.max(0, checkpoints + workers * moments.least() - stored),
-                model + checkpoints + workers * state * (keepsOne ? 1 : 4),
+                model + servers + checkpoints + workers * state * (keepsOne ? 1 : 4),
                 checkpoints,
                 keepsOne ? workers * state : 0,
                 0));

@@ -165,7 +165,7 @@ final class NodeBuilder {
             WorkerDisk disk = trial.host().storage().disks().apply(number);
             ServerRoom room = script == null
                     ? ServerRoom.IN_MEMORY
-                    : new ServerRoom(script.processes().memoryUse().served(), FloatFile::new);
+                    : new ServerRoom(script.processes().memoryUse().served(), count -> new FloatFile(trial.host().storage().folder().get(), count));
             node = new SlicedNode(sliceSetup(), number, data, process, returning, disk, room);
         } else if (method instanceof ServerMethod server) {
             node = new WorkerNode(server, plan(), number, data, process, returning, new SharedScratch());

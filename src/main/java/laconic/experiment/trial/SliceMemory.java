@@ -67,6 +67,11 @@ record SliceMemory(long dimension) {
         return new MemoryUse(served >= dimension ? dimension : Math.max(0, (long) served / workers), hasRoomForWindows);
     }
 
+    /** The bytes on the disk of a machine that serves the whole model. */
+    long onDisk(MemoryUse use) {
+        return (long) (SERVER * Math.max(0, dimension - use.served()));
+    }
+
     private BadInputException refusal(int workers, long scripts, long heap, long machine) {
         long least = bytes(Float.BYTES * workers);
         long wanted = Math.min(machine - scripts, bytes(Float.BYTES * workers + SERVER));

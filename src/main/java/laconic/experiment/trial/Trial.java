@@ -8,6 +8,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import laconic.experiment.BadInputException;
 import laconic.experiment.Entry;
 import laconic.experiment.Experiment;
@@ -369,15 +370,20 @@ public final class Trial implements NodeFactory {
         if (!experiment.hasLoop() || !runsScripts() || workers == 0 || dimension() <= RangeRules.LARGE) {
             return List.of();
         }
+        long servers = SliceMemory.of(experiment, method(), workload)
+                .map(it -> it.onDisk(processes().orElseThrow().memoryUse()))
+                .orElse(0L);
         DiskPlan plan = DiskPlan.of(
-                experiment, dimension(), script().map(it -> it.description().moments()), hasLoopCheckpoints(), workers);
-        return Optional.ofNullable(host.storage().folder().get())
+                experiment, dimension(), script().map(it -> it.description().moments()), hasLoopCheckpoints(), workers).withServers(servers);
+        List<String> lines = Optional.ofNullable(host.storage().folder().get())
                 .flatMap(FolderRoom::of)
                 .flatMap(state -> FolderRoom.of(Path.of(System.getProperty("java.io.tmpdir")))
                         .map(temporary ->
                                 new DiskPlan.Folders(state, temporary, results.flatMap(FolderRoom::of), leads)))
                 .map(plan::check)
                 .orElse(List.of());
+        Stream<String> ofServers = Stream.of("memory is short here: if this machine serves the whole model, " + MemoryPlan.size(servers) + " of the server are on its disk").filter(_ -> servers > 0);
+        return Stream.concat(ofServers, lines.stream()).toList();
     }
 
     /** Whether a script's model has all its nodes in this JVM. */

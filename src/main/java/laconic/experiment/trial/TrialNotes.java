@@ -46,7 +46,7 @@ final class TrialNotes {
         boolean hasCheckpoints = !isAlone && (experiment.slices() > 0 || experiment.gossips());
         DiskPlan plan = DiskPlan.of(
                 experiment,
-                workload.problem().dimension(),
+                workload.problem().size(),
                 workload.script().map(it -> it.description().moments()),
                 hasCheckpoints,
                 isAlone ? workload.problem().n() : 1);

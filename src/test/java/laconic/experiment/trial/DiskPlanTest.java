@@ -19,7 +19,7 @@ class DiskPlanTest {
 
     private static final long GB = 1_000_000_000L;
     private static final DiskPlan PLAN =
-            new DiskPlan(28 * GB, 28 * GB, new Moments(56 * GB, 56 * GB), 24_500_000_000L, false, 1);
+            new DiskPlan(28 * GB, 28 * GB, new Moments(56 * GB, 56 * GB), 24_500_000_000L, 0, false, 1);
 
     private static FolderRoom room(String path, String disk, long free, long stored) {
         return new FolderRoom(Path.of(path), disk, free * GB, stored * GB);
@@ -38,6 +38,11 @@ class DiskPlanTest {
     void thePeakIsBelow32BytesAParameter() {
         assertThat(PLAN.check(oneDisk(193, 0)))
                 .containsExactly("this machine needs up to 220.5 GB on the disk of /state (193.0 GB are free)");
+    }
+
+    @Test
+    void aServerThatIsShortOfMemoryNeedsMore() {
+        assertThat(PLAN.withServers(18 * GB).peak()).isEqualTo(238_500_000_000L);
     }
 
     @Test

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
+import java.util.function.LongFunction;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import laconic.compress.BlockSigns;
@@ -133,7 +133,7 @@ final class LongRun {
     }
 
     /** Only the first of the server's two slices is in memory. */
-    LongRun halfOnDisk(Supplier<FloatStore> disk) {
+    LongRun halfOnDisk(LongFunction<FloatStore> disk) {
         room = new ServerRoom(DIMENSION / 2 + 1, disk);
         return this;
     }

@@ -16,8 +16,8 @@ class ResidualOnDiskTest {
     @EnumSource(names = {"AUTOMATIC", "OWN_DATA", "MEAN"})
     void aServerComputesTheSameBitsOnItsDisk(LongRun.Kind kind, @TempDir Path directory) {
         List<FloatFile> files = new ArrayList<>();
-        LongRun onDisk = new LongRun(kind, directory).halfOnDisk(() -> {
-            files.add(new FloatFile());
+        LongRun onDisk = new LongRun(kind, directory).halfOnDisk(count -> {
+            files.add(new FloatFile(directory, count));
             return files.getLast();
         });
 
