@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.concurrent.CompletableFuture;
+import laconic.process.Work;
 import laconic.script.vector.Precision;
 import laconic.script.vector.StoredVector;
 import laconic.store.DamagedFiles;
@@ -64,14 +65,14 @@ public final class StoredStart {
     private StoredVector read() {
         Path file = folder.resolve(NAME);
         long dimension = expected.dimension;
-        try {
+        try (Work work = Work.begin("checking the initial model", Work.Kind.ASIDE, file.toFile().length())) {
             StoredVector stored = open(file, dimension, expected.precision);
             if (stored != null && (dimension <= range || !Disks.isLocal(folder))) {
                 try (StoredVector original = stored) {
-                    return create(dimension, expected.precision).append(original.values(), dimension);
+                    return create(dimension, expected.precision).append(original, work::add);
                 }
             }
-            return stored == null ? null : stored.hashed();
+            return stored == null ? null : stored.hashed(work::add);
         } catch (IOException | UncheckedIOException e) {
             LOG.warn("{} cannot be read: {}", file, e.toString());
             return null;
@@ -144,16 +145,16 @@ public final class StoredStart {
             return;
         }
         Path file = run.resolve(NAME);
-        try {
+        try (Work work = Work.begin("storing the initial model", Work.Kind.ASIDE, 0)) {
             boolean exists = Files.exists(file);
-            if (!(exists && has(file, start))) {
+            if (!(exists && has(file, start, work))) {
                 if (exists) {
                     DamagedFiles.name(file);
                 }
                 if (move(start, file)) {
                     return;
                 }
-                copy(start, file);
+                copy(start, file, work);
             }
             if (Disks.isLocal(run)) {
                 start.share(file);
@@ -167,9 +168,9 @@ public final class StoredStart {
         }
     }
 
-    private static boolean has(Path file, StoredVector start) {
+    private static boolean has(Path file, StoredVector start, Work work) {
         try (StoredVector stored = open(file, start.length(), start.precision())) {
-            return stored != null && stored.hashed().digest() == start.digest();
+            return stored != null && stored.hashed(work::add).digest() == start.digest();
         } catch (IOException | UncheckedIOException e) {
             return false;
         }
@@ -179,12 +180,12 @@ public final class StoredStart {
         return start == created && unfinished != null && unfinished.moveTo(file);
     }
 
-    private static void copy(StoredVector start, Path file) throws IOException {
+    private static void copy(StoredVector start, Path file, Work work) throws IOException {
         UnfinishedFile.removeLeftovers(file.getParent());
         UnfinishedFile aside = UnfinishedFile.in(file.getParent());
         try {
             try (StoredVector copy = new StoredVector(aside.content(), start.length(), start.precision())) {
-                copy.append(start.values(), start.length());
+                copy.append(start, work::add);
             }
             Files.move(aside.path(), file, StandardCopyOption.ATOMIC_MOVE);
         } finally {

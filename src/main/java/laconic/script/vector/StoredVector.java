@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.LongConsumer;
 import laconic.math.Kernels;
 import laconic.math.ParallelPasses;
 import laconic.math.Ranges;
@@ -66,11 +67,12 @@ public final class StoredVector implements AutoCloseable {
     }
 
     /** Reads the whole vector to compute its digest, and returns this vector. */
-    public StoredVector hashed() {
+    public StoredVector hashed(LongConsumer onBytes) {
         digest.reset();
         ScratchBlock.inParallel(length, (block, from, count) -> {
             precision.read(values(), from, block, count);
             hash(block, from, count);
+            onBytes.accept((long) precision.bytes() * count);
         });
         return this;
     }
@@ -92,6 +94,16 @@ public final class StoredVector implements AutoCloseable {
         });
         length += coordinates;
         return this;
+    }
+
+    /** Adds all coordinates of a complete vector of this precision. */
+    public StoredVector append(StoredVector other, LongConsumer onBytes) {
+        return append(
+                decoding((from, count) -> {
+                    onBytes.accept((long) precision.bytes() * count);
+                    return other.block(from, count);
+                }),
+                other.length);
     }
 
     private void hash(ScratchBlock block, long first, int count) {
