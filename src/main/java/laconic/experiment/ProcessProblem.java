@@ -193,7 +193,10 @@ public final class ProcessProblem {
                     !loop || texts(model.layers()).equals(s.get(LAYERS)) ? model.layers() : model.unstacked();
             checkLayers(s, texts(layers));
             checkOwnData(s, model.ownData());
-            if (loop && configured != null && !configured.equals(digest) && !given.scripts().workers().isEmpty()) {
+            if (loop
+                    && configured != null
+                    && !configured.equals(digest)
+                    && !given.scripts().workers().isEmpty()) {
                 processes.requireStart(configured);
                 digest = configured;
             }

@@ -15,9 +15,18 @@ class ModelLayerTest {
             new ModelLayer("d", 20 + (1L << 32), 1, 1));
 
     @ParameterizedTest
-    @CsvSource({"0, 10, a", "9, 11, ab", "10, 20, b", "15, 20, ''", "3, 3, ''", "14, 5000000000, bcd", "4294967316, 4294967317, d"})
+    @CsvSource({
+        "0, 10, a",
+        "9, 11, ab",
+        "10, 20, b",
+        "15, 20, ''",
+        "3, 3, ''",
+        "14, 5000000000, bcd",
+        "4294967316, 4294967317, d"
+    })
     void aSpanHasTheLayersThatReachIntoIt(long from, long to, String names) {
         assertThat(ModelLayer.reaching(LAYERS, new ModelSpan(from, to)).stream().map(ModelLayer::name))
-                .containsExactlyElementsOf(names.chars().mapToObj(Character::toString).toList());
+                .containsExactlyElementsOf(
+                        names.chars().mapToObj(Character::toString).toList());
     }
 }

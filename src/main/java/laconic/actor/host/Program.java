@@ -53,7 +53,8 @@ public record Program(
         Program assemble(String experiment) throws Exception;
 
         /** Builds the program for a member that hosts these nodes, with their state in the session's folder. */
-        default Program assemble(String experiment, List<Integer> nodes, WorkerFolders folders, long session) throws Exception {
+        default Program assemble(String experiment, List<Integer> nodes, WorkerFolders folders, long session)
+                throws Exception {
             return assemble(experiment);
         }
 

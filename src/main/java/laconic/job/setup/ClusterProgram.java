@@ -125,7 +125,10 @@ public class ClusterProgram implements Program.Assembler {
                 throw new BadInputException(
                         "it runs no scripts; process { scripts = DIR } in its file, or LACONIC_SCRIPTS, names those that it may");
             }
-            return Trial.ofEither(experiment, ifServed, hosts && scripts != null ? scripts.forWorkers(nodes).keepingStartIn(folder) : null);
+            return Trial.ofEither(
+                    experiment,
+                    ifServed,
+                    hosts && scripts != null ? scripts.forWorkers(nodes).keepingStartIn(folder) : null);
         } catch (BadInputException e) {
             String reason = e.place() == null ? e.getMessage() : e.place().before(e.rest());
             boolean lacksFile = Stream.<Throwable>iterate(e, Objects::nonNull, Throwable::getCause)

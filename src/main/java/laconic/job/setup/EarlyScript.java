@@ -64,7 +64,8 @@ final class EarlyScript {
             return earlier.trial.experiment().text();
         }
         int number = worker.isEmpty() ? 0 : worker.getFirst();
-        Trial trial = withRunningScript(waiting.getAndSet(null), text, number).orElseGet(() -> trials.apply(text, worker));
+        Trial trial =
+                withRunningScript(waiting.getAndSet(null), text, number).orElseGet(() -> trials.apply(text, worker));
         try {
             check.accept(trial.experiment());
         } catch (BadInputException e) {
@@ -89,7 +90,8 @@ final class EarlyScript {
             return Optional.empty();
         }
         try {
-            return Optional.of(earlier.trial.withSlicesOf(ClusterProgram.parsed(ScriptQuestion.parse(text).experiment())));
+            return Optional.of(earlier.trial.withSlicesOf(
+                    ClusterProgram.parsed(ScriptQuestion.parse(text).experiment())));
         } catch (BadInputException e) {
             close(earlier);
             throw e;
@@ -97,7 +99,8 @@ final class EarlyScript {
     }
 
     private static Map<String, String> withoutSlices(String question) {
-        Map<String, String> values = new HashMap<>(Experiment.values(ScriptQuestion.parse(question).experiment()));
+        Map<String, String> values =
+                new HashMap<>(Experiment.values(ScriptQuestion.parse(question).experiment()));
         values.keySet().removeIf(key -> key.startsWith("slice"));
         return values;
     }

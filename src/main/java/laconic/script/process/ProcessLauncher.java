@@ -47,7 +47,8 @@ record ProcessLauncher(Script script, ScriptSetup setup, Duration timeout, List<
     }
 
     private ModelProcess serving(ProcessRank rank, StoredStart start) throws IOException {
-        return new ModelProcess(new ChildProcesses(script.with(rank.environment())), setup, timeout, false, null, start);
+        return new ModelProcess(
+                new ChildProcesses(script.with(rank.environment())), setup, timeout, false, null, start);
     }
 
     /** Starts a worker's training loop, with its own output and state files. It must have {@code model}. */

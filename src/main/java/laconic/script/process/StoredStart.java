@@ -65,7 +65,8 @@ public final class StoredStart {
     private StoredVector read() {
         Path file = folder.resolve(NAME);
         long dimension = expected.dimension;
-        try (Work work = Work.begin("checking the initial model", Work.Kind.ASIDE, file.toFile().length())) {
+        try (Work work = Work.begin(
+                "checking the initial model", Work.Kind.ASIDE, file.toFile().length())) {
             StoredVector stored = open(file, dimension, expected.precision);
             if (stored != null && (dimension <= range || !Disks.isLocal(folder))) {
                 try (StoredVector original = stored) {
@@ -92,7 +93,8 @@ public final class StoredStart {
         if (folder == null || expected == null || dimension != expected.dimension || precision != expected.precision) {
             return null;
         }
-        isIntact = stored != null && ModelDescription.digest(modelDigest, stored).equals(expected.digest);
+        isIntact =
+                stored != null && ModelDescription.digest(modelDigest, stored).equals(expected.digest);
         if (!isIntact && Files.exists(folder.resolve(NAME))) {
             DamagedFiles.name(folder.resolve(NAME));
         }

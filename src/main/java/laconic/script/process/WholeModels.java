@@ -71,7 +71,8 @@ final class WholeModels {
         return fetch(node, request, new StoredVector(dimension, machine.range(), precision));
     }
 
-    private CompletableFuture<StoredVector> fetch(int node, LoopRequest<LoopRequest.Bulk> request, StoredVector vector) {
+    private CompletableFuture<StoredVector> fetch(
+            int node, LoopRequest<LoopRequest.Bulk> request, StoredVector vector) {
         return peers.node()
                 .map(calls -> calls.call(node, request, vector::append))
                 .orElse(CompletableFuture.completedFuture(null))

@@ -80,7 +80,8 @@ public final class StoredVector implements AutoCloseable {
     /** @param encoded the next coordinates, as {@link Precision#encode} gives them */
     public StoredVector append(byte[] encoded) {
         return append(
-                decoding((from, count) -> ByteBuffer.wrap(encoded, precision.bytes() * (int) from, precision.bytes() * count)
+                decoding((from, count) -> ByteBuffer.wrap(
+                                encoded, precision.bytes() * (int) from, precision.bytes() * count)
                         .order(ByteOrder.LITTLE_ENDIAN)),
                 encoded.length / precision.bytes());
     }

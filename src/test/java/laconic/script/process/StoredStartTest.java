@@ -148,10 +148,12 @@ class StoredStartTest {
 
         disk.write(start, run());
 
-        double[] wide = IntStream.range(0, values.length).mapToDouble(j -> values[j]).toArray();
+        double[] wide =
+                IntStream.range(0, values.length).mapToDouble(j -> values[j]).toArray();
         assertThat(start.digest()).isEqualTo(Vectors.digest(wide));
         assertThat(encoded(valuesOf(start))).isEqualTo(encoded(values));
         Process du = new ProcessBuilder("du", "-k", run().resolve("start").toString()).start();
-        assertThat(Integer.parseInt(du.inputReader().readLine().split("\\s")[0])).isLessThan(1000);
+        assertThat(Integer.parseInt(du.inputReader().readLine().split("\\s")[0]))
+                .isLessThan(1000);
     }
 }
