@@ -87,8 +87,8 @@ class Shards:
 
 def _untouched(like: torch.Tensor) -> torch.Tensor:
     """`torch.empty` would fill the memory in a deterministic script."""
-    memory = torch.UntypedStorage(like.numel() * like.element_size(), device="cpu")
-    return torch.empty(0, dtype=like.dtype, device="cpu").set_(memory, 0, like.shape)
+    memory = torch.UntypedStorage(like.numel() * like.element_size(), device="cpu")  # type: ignore[no-untyped-call]
+    return torch.empty(0, dtype=like.dtype, device="cpu").set_(memory).view(like.shape)
 
 
 def _ask_all(question: Write | Forget) -> None:
