@@ -81,7 +81,9 @@ def test_a_site_keeps_its_earlier_states(files, tmp_path):
 
 
 def test_a_new_process_removes_an_unfinished_state(files, tmp_path):
+    """The last one was killed between a model and its state."""
+    shutil.copyfile(MODELS[560], tmp_path / "worker-0.model")
     (tmp_path / "worker-0.state.new").touch()
     again = checkpoint.StateFiles(str(tmp_path / "worker-0.state"), pytest.fail, pytest.fail)
-    assert again.newest(440, [])["round"] == 440
+    assert again.newest(560, [])["round"] == 440
     assert names(tmp_path) == ["model", "state-440"] and not again.is_due()

@@ -34,8 +34,8 @@ class LargeStates:
         self._model = periodic.removesuffix(".state") + ".model"
 
     def have_checkpoint(self) -> bool:
-        """Whether the stored model has its state, and that state is large."""
-        return _is_large(f"{self._periodic}-{stored_round(self._model)}")
+        """Whether a model is stored, with a large state. After a kill that state may be of an earlier round."""
+        return stored_round(self._model) is not None and any(map(_is_large, self._files()))
 
     def await_model(self) -> None:
         """For a second thread. The wait also ends with the script, because a JVM that was killed leaves its file."""
