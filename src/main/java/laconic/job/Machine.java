@@ -387,7 +387,8 @@ public final class Machine implements StateMachine<Machine.Event> {
 
     /** A leader's command must end, too, so that it can be typed again. Without a standby it ends a run that has not begun, and else leads on. */
     private void onRefused(Refused refused) {
-        lasting.supervise(lasting.untilAfterLongCalls(() -> workers.isEmpty(), 1, job.timeouts().checkpoint())
+        lasting.supervise(lasting.untilAfterLongCalls(
+                        () -> workers.isEmpty(), 1, job.timeouts().checkpoint())
                 .thenCompose(left -> lasting.pause(LAST_QUESTIONS))
                 .thenRun(() -> {
                     if (phases.is(Phase.LEADING) && !lacksSuccessor()) {

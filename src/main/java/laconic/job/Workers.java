@@ -217,13 +217,12 @@ final class Workers implements StateMachine<Workers.Event> {
 
     /** @param isStepKnown whether the leader has named the step from which the run will go on. No second step shall stand beside that */
     private CompletableFuture<Optional<KeptAtStop>> checkpoint(boolean isStepKnown) {
-        return attemptLong("write its checkpoint", port.checkpoint())
-                .thenApply(saved -> {
-                    saved.filter(each -> !isFirst && !(isStepKnown && each.isWritten()))
-                            .map(KeptAtStop::sentence)
-                            .ifPresent(terminal::notice);
-                    return saved;
-                });
+        return attemptLong("write its checkpoint", port.checkpoint()).thenApply(saved -> {
+            saved.filter(each -> !isFirst && !(isStepKnown && each.isWritten()))
+                    .map(KeptAtStop::sentence)
+                    .ifPresent(terminal::notice);
+            return saved;
+        });
     }
 
     private CompletableFuture<Void> record(Ending why) {
@@ -247,8 +246,8 @@ final class Workers implements StateMachine<Workers.Event> {
     /** A finished run is noted last, because its scripts save their state until they end. */
     private void leave(CompletableFuture<Void> saving, Ending why) {
         Steps steps = phases.steps();
-        steps.supervise(saving.thenCompose(saved -> tellAfterLong(
-                        "leave its cluster", port.leave().thenApply(left -> Optional.empty())))
+        steps.supervise(saving.thenCompose(
+                        saved -> tellAfterLong("leave its cluster", port.leave().thenApply(left -> Optional.empty())))
                 .thenCompose(left -> why.cause() == DismissalCause.FINISHED ? finish() : Steps.done())
                 .thenRun(() -> end(why)));
     }

@@ -192,7 +192,7 @@ public final class CheckpointFolders implements WorkerDisk {
                 .orElse(2 * modelBytes);
         Path file = usual.folder().resolve("probe-" + usual.worker() + ".tmp");
         try (FileChannel out = FileChannel.open(
-                file, StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.DELETE_ON_CLOSE);
+                        file, StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.DELETE_ON_CLOSE);
                 Work work = Work.begin("trying whether the disk takes a checkpoint")) {
             ByteBuffer block = ByteBuffer.allocate(BLOCK);
             for (long left = modelBytes + state; left > 0; ) {

@@ -43,7 +43,8 @@ public final class StopCommand extends Subcommand {
         };
         new LeaderSearch(owner)
                 .request(
-                        address -> owner.call(RunCall.STOP, address, Timeouts.current().checkpoint(), stop),
+                        address -> owner.call(
+                                RunCall.STOP, address, Timeouts.current().checkpoint(), stop),
                         Timeouts.current().reply(),
                         "; if the run has not ended, send SIGTERM to all its machines");
         if (answer.get().result() == Term.Stopped.Result.REFUSED) {

@@ -217,7 +217,10 @@ final class LocalMachine implements MachinePort, Terminal {
             long patience = Notice.current()
                     .limit(
                             Notice.Wait.OWN_WORKER,
-                            Timeouts.current().checkpoint().plus(Work.modelTime()).toNanos());
+                            Timeouts.current()
+                                    .checkpoint()
+                                    .plus(Work.modelTime())
+                                    .toNanos());
             machine.join().accept(new Machine.Signalled(Duration.ofNanos(patience)));
         });
         return system.await(end);

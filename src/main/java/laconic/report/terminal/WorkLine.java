@@ -80,7 +80,8 @@ public final class WorkLine {
         } else if (text.isEmpty()) {
             printedNanos = null;
         } else if (printedNanos == null
-                || nanos - printedNanos >= ProgressLine.plainInterval(waited(awaited).toNanos())) {
+                || nanos - printedNanos
+                        >= ProgressLine.plainInterval(waited(awaited).toNanos())) {
             printedNanos = nanos;
             out.println(text.get());
         }

@@ -31,7 +31,9 @@ final class ScriptWork {
 
     /** Null for a request that is quick, or the training itself. */
     static Work of(Map<String, Object> request) {
-        return Optional.ofNullable(REQUESTS.get(request.get("do"))).map(Work::begin).orElse(null);
+        return Optional.ofNullable(REQUESTS.get(request.get("do")))
+                .map(Work::begin)
+                .orElse(null);
     }
 
     /** Each line replaces the one before. A line with an empty name ends the work. */

@@ -155,7 +155,8 @@ final class StopCheckpoint {
 
     /** Whether the newest checkpoint is that of a stop, and must stay. */
     boolean isFinal() {
-        return agreed != null && System.nanoTime() - agreedNanos < STAYS.toNanos() + Plan.nanosFor(disk.modelBytes / Float.BYTES);
+        return agreed != null
+                && System.nanoTime() - agreedNanos < STAYS.toNanos() + Plan.nanosFor(disk.modelBytes / Float.BYTES);
     }
 
     /**
@@ -239,6 +240,7 @@ final class StopCheckpoint {
 
     /** Null after a failure or the time-out. */
     private static <T> T within(long nanos, CompletableFuture<T> task) {
-        return Work.within(Duration.ofNanos(nanos), task.exceptionally(e -> null), null).join();
+        return Work.within(Duration.ofNanos(nanos), task.exceptionally(e -> null), null)
+                .join();
     }
 }

@@ -80,8 +80,8 @@ class RemoteCallsTest {
     /** A node answers nothing while it writes 28 GB at 200 MB/s. */
     @Test
     void aCallerWaitsForALargeModelsCheckpointButNotForEver() {
-        Plan large = new Plan(
-                HUB, PLAN.randomness(), PLAN.wire(), PLAN.retry(), PLAN.lost(), Plan.nanosFor(7_000_000_000L));
+        Plan large =
+                new Plan(HUB, PLAN.randomness(), PLAN.wire(), PLAN.retry(), PLAN.lost(), Plan.nanosFor(7_000_000_000L));
         begin(new CompletableFuture<>());
         nodes.set(0, new RemoteCalls(large, 0, 0, null));
         CompletableFuture<byte[]> ofLarge = nodes.get(0).call(HUB, new LoopRequest.State(new byte[0]));
