@@ -67,6 +67,8 @@ def packed(name):
 PAIRS = {
     "a field": (({"loss": 0.5},), ({"loss": [0.5, 0.7]},)),
     "a text": (({"warning": "It rains."},), ({"row": "It rains."},)),
+    "work": (({"work": "writing the model file", "done": 1, "total": 2},), ({"work": "a row"},)),
+    "the end of work": (({"work": ""},), ({"work": [1]},)),
     "an error": (({"error": "no batch", "code": 2},), ({"error": "ValueError: a row", "code": 1},)),
     "bytes": (({"ask": "stop"},), ({"ask": "stop"}, b"row")),
     "a key": (published("site", [1]), published("label", [1])),

@@ -7,6 +7,7 @@ import pytest
 import torch
 
 from laconic import _checksums, _work
+from laconic._channel import sigterm
 from laconic._recovery import state_bytes
 from laconic._work import Name
 
@@ -84,3 +85,15 @@ def test_a_save_beside_the_training_is_told_only_while_it_is_awaited(lines, cloc
     assert lines == []
     _work.join(thread)
     assert lines == [{"work": Name.WRITE_STATE, "done": 5, "total": 10**9}, END]
+
+
+def test_a_signalled_script_lives_until_a_large_checkpoint_is_written(monkeypatch):
+    """At 200 MB/s the JVM needs 140 s for 7 billion parameters, before the script needs 280 s for Adam's moments."""
+    waits = []
+    monkeypatch.setattr(sigterm, "time", SimpleNamespace(sleep=waits.append))
+    monkeypatch.setattr(sigterm, "os", SimpleNamespace(_exit=waits.append))
+    monkeypatch.setattr(sigterm, "parameters", 7 * 10**9)
+    monkeypatch.setattr(sigterm, "is_needed", True)
+    sigterm._end()
+    until_asked, for_state, exit_code = waits
+    assert 140 < until_asked < 3600 and 280 < for_state < 3600 and exit_code == 143
