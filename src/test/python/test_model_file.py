@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+import json
 import weakref
+from textwrap import dedent
 
 import numpy as np
 import pytest
@@ -16,7 +18,7 @@ import toy
 from scripts import script
 
 from laconic import _device, tensorfile
-from laconic._exchange import model_file
+from laconic._exchange import blocks, model_file
 
 
 def exported(model: nn.Module, tmp_path) -> str:
@@ -96,7 +98,7 @@ def test_the_metadata_names_pytorch_and_tied_weights_have_both_names(tmp_path):
 @pytest.mark.parametrize("dtype", [torch.float32, torch.bfloat16])
 def test_tensors_on_the_cpu_are_not_copied(dtype):
     model = net().to(dtype)
-    array = np.ascontiguousarray(model_file.arrays(model)["0.weight"])
+    (array,) = model_file.arrays(model)["0.weight"].blocks()
     assert array.ctypes.data == model[0].weight.data_ptr()
 
 
@@ -115,6 +117,86 @@ def test_the_host_has_one_tensor_of_a_device_at_a_time(tmp_path, monkeypatch):
     model_file.write(file, model_file.arrays(model))
     assert len(copies) == 4
     assert np.array_equal(tensorfile.read(file)["2.weight"], model[2].weight.detach().numpy())
+
+
+def test_a_large_tensor_of_any_layout_comes_to_the_host_in_blocks(tmp_path, monkeypatch):
+    sizes, model, file = [], nn.Module(), str(tmp_path / "model.safetensors")
+    model.weight = nn.Parameter(torch.arange(60.0).view(5, 4, 3).permute(2, 0, 1))
+    monkeypatch.setattr(blocks, "ENTRIES", 8)
+    monkeypatch.setattr(_device, "to_host", lambda tensor, _: sizes.append(tensor.numel()) or tensor)
+    model_file.write(file, model_file.arrays(model))
+    assert sizes == [8, 8, 4] * 3
+    assert tensorfile.read(file)["weight"].tolist() == model.weight.tolist()
+
+
+def test_shards_keep_their_limit_and_a_larger_tensor_is_alone(tmp_path, monkeypatch):
+    monkeypatch.setattr(tensorfile, "SHARD_BYTES", 40)
+    arrays = {name: np.arange(size, dtype=np.float32) for name, size in zip("abcde", [4, 6, 1, 11, 1])}
+    written = tensorfile.write(str(tmp_path / "model.safetensors"), arrays, {})
+    shards = [f"model-0000{number}-of-00004.safetensors" for number in (1, 1, 2, 3, 4)]
+    assert {each.name for each in tmp_path.iterdir()} == {*shards, "model.safetensors.index.json"}
+    index = json.loads((tmp_path / "model.safetensors.index.json").read_text())
+    assert index == {"metadata": {"total_size": 92}, "weight_map": dict(zip("abcde", shards))}
+    for path in written, tmp_path / "model.safetensors":
+        np.testing.assert_equal(tensorfile.read(path), arrays)
+
+
+def test_a_failed_write_leaves_no_shard(tmp_path, monkeypatch):
+    monkeypatch.setattr(tensorfile, "SHARD_BYTES", 8)
+    (tmp_path / "model-00002-of-00002.safetensors/other").mkdir(parents=True)
+    with pytest.raises(IsADirectoryError):
+        tensorfile.write(str(tmp_path / "model.safetensors"), {"a": np.zeros(1), "b": np.zeros(1)}, {})
+    assert [each.name for each in tmp_path.iterdir()] == ["model-00002-of-00002.safetensors"]
+
+
+def test_from_pretrained_loads_the_shards(tmp_path, monkeypatch):
+    transformers = pytest.importorskip("transformers", reason="there is no transformers here")
+    sizes = {"vocab_size": 16, "hidden_size": 8, "intermediate_size": 8, "num_attention_heads": 2}
+    config = transformers.LlamaConfig(num_hidden_layers=2, tie_word_embeddings=True, **sizes)
+    model = transformers.LlamaForCausalLM(config)
+    monkeypatch.setattr(tensorfile, "SHARD_BYTES", 2000)
+    model_file.write(str(tmp_path / "model.safetensors"), model_file.arrays(model))
+    assert len(list(tmp_path.glob("model-*-of-00003.safetensors"))) == 3
+    config.save_pretrained(tmp_path)
+    loaded = transformers.LlamaForCausalLM.from_pretrained(tmp_path)
+    torch.testing.assert_close(loaded.state_dict(), model.state_dict(), rtol=0, atol=0)
+
+
+MIXED = """
+    model.narrow = nn.Parameter(torch.ones(7, dtype=torch.bfloat16))
+    model.turned = nn.Parameter(torch.ones(3, 4).T)
+    model.complex = nn.Parameter(torch.ones(3, dtype=torch.cdouble))
+    model[1].again = model.turned
+"""
+
+
+@pytest.mark.parametrize("changes", ["pass", MIXED], ids=["plain", "tied, and of several types"])
+def test_an_export_has_the_common_model_and_leaves_the_parameters_alone(new_run, changes):
+    watch = "\nlaconic._exchange.exchange.Exchange.load = None"
+    run = new_run(script(dedent(changes) + "\nimport laconic._exchange.exchange" + watch), delay=1).start().train(2)
+    run.x = np.arange(len(run.x), dtype=run.x.dtype)
+    arrays, model = run.export(), toy.network()
+    exec(dedent(changes), {"model": model, "nn": nn, "torch": torch})  # noqa: S102
+    first = 0
+    for name, p in model.named_parameters():
+        values = arrays[name].view(np.float32) if p.is_complex() else arrays[name]
+        assert values.ravel().tolist() == list(range(first, first := first + values.size))
+    assert first == len(run.x) and np.array_equal(arrays.get("1.again", 0), arrays.get("turned", 0))
+
+
+@pytest.mark.parametrize(
+    "derives",
+    [
+        "model.register_state_dict_post_hook(lambda _, state, *a: state.update(derived=p.detach().clone()))",
+        "model.register_buffer('derived', p.detach())",
+    ],
+    ids=["a hook", "a view"],
+)
+def test_an_entry_that_is_made_of_a_parameter_is_of_the_common_model(new_run, derives):
+    run = new_run(script(f"name, p = next(model.named_parameters())\n{derives}"), delay=1).start().train(2)
+    run.x = np.arange(len(run.x), dtype=run.x.dtype)
+    derived = run.export()["derived"]
+    assert derived.ravel().tolist() == list(range(derived.size))
 
 
 class Odd(nn.Module):

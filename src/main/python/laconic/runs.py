@@ -63,7 +63,7 @@ class Run:
         x."""
         import numpy as np
 
-        if (self.path / MODULE).exists():
+        if tensorfile.exists(self.path / MODULE):
             return tensorfile.read(self.path / MODULE)
         with np.load(self.path / "model.npz") as arrays:
             return dict(arrays)

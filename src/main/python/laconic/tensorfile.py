@@ -1,4 +1,7 @@
-"""Writes and reads model files in the safetensors format, without the `safetensors` package."""
+"""Writes and reads model files in the safetensors format, without the `safetensors` package.
+
+A large model is in shards with an index, under the names that Hugging Face gives them.
+"""
 
 from __future__ import annotations
 
@@ -6,11 +9,14 @@ import json
 import math
 import os
 import zlib
-from collections.abc import Mapping
+from collections.abc import Iterable, Iterator, Mapping
+from contextlib import ExitStack, contextmanager, suppress
 from pathlib import Path
-from typing import Any, Protocol
+from typing import Any, BinaryIO, Protocol
 
 import numpy as np
+
+from laconic import _work
 
 TYPES = {
     **{f"{kind}{8 * size}": f"<{kind.lower()}{size}" for kind in "IU" for size in (1, 2, 4, 8)},
@@ -24,9 +30,17 @@ TYPES = {
 CHECKSUM_KEY, CHECKSUM_BEGIN = "laconic_checksum", "laconic crc32 "
 """The entry of the metadata with the CRC-32 of the whole file. The sum takes the entry's own eight digits as zeros."""
 
+SHARD_BYTES = 5 * 10**9
+"""The most bytes of a file's tensors. A larger tensor has a shard to itself."""
 
-class Array(Protocol):
-    """A NumPy array, or an object that NumPy converts to one."""
+BLOCK_BYTES = 16 << 20
+"""So much of a file is read at a time, or passed on to the disk."""
+
+SUFFIX, INDEX_SUFFIX = ".safetensors", ".index.json"
+
+
+class Source(Protocol):
+    """A tensor that need not be in this process's memory."""
 
     @property
     def shape(self) -> tuple[int, ...]: ...
@@ -34,89 +48,167 @@ class Array(Protocol):
     @property
     def dtype(self) -> np.dtype: ...
 
-    def __array__(self) -> np.ndarray: ...
+    def blocks(self) -> Iterable[np.ndarray]:
+        """The values in row-major order. A block is valid until the next one."""
 
 
-def write(
-    path: str, tensors: Mapping[str, Array], types: Mapping[str, str], metadata: Mapping[str, str] | None = None
-) -> None:
-    """Writes a file atomically. Only one tensor at a time is converted to an array.
+Tensors = Mapping[str, np.ndarray | Source]
 
-    The call does not wait for the disk: the JVM copies the file into the run directory, and syncs that copy.
+
+def write(path: str, tensors: Tensors, types: Mapping[str, str], metadata: Mapping[str, str] | None = None) -> str:
+    """Writes one file, or shards and then their index. Returns the path of that file or index.
+
+    Each file appears atomically. Shards need a new name, because the call removes no earlier ones. It does not wait for
+    the disk: the JVM does that for the files that stay.
 
     types: by tensor name, the format's name of a type that NumPy lacks, such as BF16. Such tensors are passed as
         integers. For F4 each integer is a pair of numbers.
     """
+    shards, size = _shards(tensors), sum(map(_size, tensors.values()))
+    stem, places = path.removesuffix(SUFFIX), {}
+    with _work.doing(_work.Name.WRITE_MODEL, size) as work, ExitStack() as after_failure:
+        if len(shards) == 1:
+            _write_file(path, tensors, types, metadata or {}, work)
+            return path
+        for number, shard in enumerate(shards, 1):
+            file = f"{stem}-{number:05}-of-{len(shards):05}{SUFFIX}"
+            _write_file(file, shard, types, metadata or {}, work)
+            after_failure.callback(os.remove, file)
+            places.update(dict.fromkeys(shard, os.path.basename(file)))
+        index = {"metadata": {"total_size": size}, "weight_map": places}
+        with _replacing(path + INDEX_SUFFIX) as text:
+            text.write(json.dumps(index, indent=2).encode() + b"\n")
+        after_failure.pop_all()
+    return path + INDEX_SUFFIX
+
+
+def _size(tensor: np.ndarray | Source) -> int:
+    return math.prod(tensor.shape) * tensor.dtype.itemsize
+
+
+def _shards(tensors: Tensors) -> list[Tensors]:
+    shards: list[dict[str, np.ndarray | Source]] = [{}]
+    room = SHARD_BYTES
+    for name, tensor in tensors.items():
+        if shards[-1] and _size(tensor) > room:
+            shards.append({})
+            room = SHARD_BYTES
+        shards[-1][name] = tensor
+        room -= _size(tensor)
+    return list(shards)
+
+
+def _write_file(
+    path: str, tensors: Tensors, types: Mapping[str, str], metadata: Mapping[str, str], work: _work.Work
+) -> None:
     # Wide types first, as in the safetensors library, so that every tensor is aligned to its element size.
     ordered = sorted(tensors.items(), key=lambda item: -item[1].dtype.itemsize)
-    header: dict[str, Any] = {"__metadata__": {CHECKSUM_KEY: _checksum(0).decode(), **(metadata or {})}}
+    header: dict[str, Any] = {"__metadata__": {CHECKSUM_KEY: _checksum(0).decode(), **metadata}}
     offset = 0
     for name, tensor in ordered:
-        size = math.prod(tensor.shape) * tensor.dtype.itemsize
         header[name] = {
             "dtype": types.get(name)
             or ("BOOL" if tensor.dtype.kind == "b" else f"{tensor.dtype.kind.upper()}{8 * tensor.dtype.itemsize}"),
             "shape": [*tensor.shape[:-1], 2 * tensor.shape[-1]] if types.get(name) == "F4" else tensor.shape,
-            "data_offsets": [offset, offset + size],
+            "data_offsets": [offset, offset + _size(tensor)],
         }
-        offset += size
+        offset += _size(tensor)
     text = json.dumps(header).encode()
     text += b" " * (-len(text) % 8)
     head = len(text).to_bytes(8, "little") + text
+    with _replacing(path) as file:
+        file.write(head)
+        crc, flushed = zlib.crc32(head), 0
+        for _, tensor in ordered:
+            for block in [tensor] if isinstance(tensor, (np.ndarray, np.generic)) else tensor.blocks():
+                values = np.ascontiguousarray(block).data
+                file.write(values)
+                crc = zlib.crc32(values, crc)
+                work.add(values.nbytes)
+                del block, values  # before the next block is copied from its device
+                if file.tell() - flushed >= BLOCK_BYTES:
+                    _begin_flush(file)
+                    flushed = file.tell()
+        file.seek(head.index(_checksum(0)))
+        file.write(_checksum(crc))
+
+
+def _begin_flush(file: BinaryIO) -> None:
+    """Linux then writes the bytes out while the next blocks are made, and keeps no large file in its cache."""
+    if hasattr(os, "posix_fadvise"):
+        os.posix_fadvise(file.fileno(), 0, 0, os.POSIX_FADV_DONTNEED)
+
+
+@contextmanager
+def _replacing(path: str) -> Iterator[BinaryIO]:
     temporary = f"{path}.{os.urandom(4).hex()}"  # Machines with one disk may have equal process numbers.
     try:
         with open(temporary, "wb") as file:
-            file.write(head)
-            crc = zlib.crc32(head)
-            for _, tensor in ordered:
-                values = np.ascontiguousarray(tensor).data
-                file.write(values)
-                crc = zlib.crc32(values, crc)
-                del values  # before the next tensor is copied from its device
-            file.seek(head.index(_checksum(0)))
-            file.write(_checksum(crc))
+            yield file
         os.replace(temporary, path)
     except BaseException:
-        if os.path.exists(temporary):
+        with suppress(OSError):
             os.remove(temporary)
         raise
 
 
+def exists(path: str | Path) -> bool:
+    """Whether there is this file, or an index in its place."""
+    return os.path.exists(path) or os.path.exists(f"{path}{INDEX_SUFFIX}")
+
+
 def read(path: str | Path) -> dict[str, np.ndarray]:
-    """The arrays of a file. Bfloat16 comes as float32, and other types that NumPy lacks come as bytes.
+    """The arrays of a file, or of the shards in its place. The path may also be that of their index.
 
-    A byte of F4 has two numbers, so its last dimension is half as long.
+    Bfloat16 comes as float32, and other types that NumPy lacks come as bytes. A byte of F4 has two numbers, so its last
+    dimension is half as long.
 
-    Raises ValueError if the file is damaged. A file without a checksum, as of another program, may have flipped bits.
+    Raises ValueError if a file is damaged. A file without a checksum, as of another program, may have flipped bits.
     """
-    content = memoryview(Path(path).read_bytes())
-    try:
-        return _arrays(content)
-    except ValueError:
-        raise ValueError(f"{path} is damaged: it is cut short, or its checksum is wrong") from None
+    file = Path(path if os.path.exists(path) or not exists(path) else f"{path}{INDEX_SUFFIX}")
+    if not file.name.endswith(INDEX_SUFFIX):
+        return _read_file(file)
+    shards = dict.fromkeys(json.loads(file.read_bytes())["weight_map"].values())
+    return {name: array for shard in shards for name, array in _read_file(file.with_name(shard)).items()}
+
+
+def _read_file(path: Path) -> dict[str, np.ndarray]:
+    with path.open("rb") as file:
+        try:
+            head = _checked_head(file)
+            header = json.loads(head[8:])
+            header.pop("__metadata__", None)
+            return {name: _array(file, len(head), about) for name, about in header.items()}
+        except ValueError:
+            raise ValueError(f"{path} is damaged: it is cut short, or its checksum is wrong") from None
 
 
 def _checksum(crc: int) -> bytes:
     return f"{CHECKSUM_BEGIN}{crc:08x}".encode()
 
 
-def _arrays(content: memoryview) -> dict[str, np.ndarray]:
-    head_bytes = 8 + int.from_bytes(content[:8], "little")
-    head, data = bytes(content[:head_bytes]), content[head_bytes:]
+def _checked_head(file: BinaryIO) -> bytes:
+    """The bytes before the tensors. Raises ValueError unless the whole file has its checksum, or none."""
+    head = file.read(8)
+    if (length := int.from_bytes(head, "little")) > os.fstat(file.fileno()).st_size:
+        raise ValueError
+    head += file.read(length)
     if CHECKSUM_KEY.encode() in head or CHECKSUM_BEGIN.encode() in head:  # One flipped bit cannot hide both.
         at = head.index(CHECKSUM_BEGIN.encode())
         stored = head[at : at + len(_checksum(0))]
-        if stored != _checksum(zlib.crc32(data, zlib.crc32(head.replace(stored, _checksum(0), 1)))):
+        crc = zlib.crc32(head.replace(stored, _checksum(0), 1))
+        while block := file.read(BLOCK_BYTES):
+            crc = zlib.crc32(block, crc)
+        if stored != _checksum(crc):
             raise ValueError
-    header = json.loads(head[8:])
-    header.pop("__metadata__", None)
-    arrays = {}
-    for name, about in header.items():
-        start, end = about["data_offsets"]
-        if about["dtype"] == "BF16":  # the upper half of a float32
-            array = (np.frombuffer(data[start:end], "<u2").astype("<u4") << 16).view("<f4")
-        else:
-            array = np.frombuffer(data[start:end], TYPES.get(about["dtype"], "u1")).copy()
-        shape = about["shape"]
-        arrays[name] = array.reshape([*shape[:-1], shape[-1] // 2] if about["dtype"] == "F4" else shape)
-    return arrays
+    return head
+
+
+def _array(file: BinaryIO, head_bytes: int, about: Mapping[str, Any]) -> np.ndarray:
+    (start, end), kind, shape = about["data_offsets"], about["dtype"], about["shape"]
+    dtype = np.dtype("<u2" if kind == "BF16" else TYPES.get(kind, "u1"))
+    file.seek(head_bytes + start)
+    array = np.fromfile(file, dtype, (end - start) // dtype.itemsize)
+    if kind == "BF16":  # the upper half of a float32
+        array = np.left_shift(array, 16, dtype="<u4").view("<f4")
+    return array.reshape([*shape[:-1], shape[-1] // 2] if kind == "F4" else shape)

@@ -36,6 +36,7 @@ import laconic.report.directory.ParticipationCsv;
 import laconic.report.directory.RoundsCsv;
 import laconic.report.directory.RunDirectory;
 import laconic.report.directory.RunEnd;
+import laconic.report.directory.ScriptModelFiles;
 import laconic.report.directory.SiteSummary;
 import laconic.report.directory.SummaryJson;
 import laconic.report.directory.TopologyFile;
@@ -435,7 +436,7 @@ public final class Recorder implements Consumer<Report> {
             steps.add(numbering().of(RunDirectory.progress(directory)).atEnd());
         }
         if (modelRound() > 0) {
-            log.add("the model is saved in " + directory.resolve("model.safetensors"));
+            log.add("the model is saved in " + ScriptModelFiles.in(directory).path());
         }
         log.add((isStop ? "the run was stopped" : "ended: " + (finished == null ? why : finished.ending()))
                 + (reach == null ? "" : "; " + Units.seconds(reach.seconds()) + " in all")

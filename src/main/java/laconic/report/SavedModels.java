@@ -9,8 +9,8 @@ import laconic.node.ModelRetention;
 import laconic.node.Report;
 import laconic.node.Row;
 import laconic.node.event.RunEvent;
-import laconic.report.directory.AtomicFile;
 import laconic.report.directory.ModelFiles;
+import laconic.report.directory.ScriptModelFiles;
 
 /** Writes a run's model files: the last model, and the best or periodic ones that the section {@code keep} requests. */
 final class SavedModels {
@@ -41,12 +41,12 @@ final class SavedModels {
     /** Receives the model of the next row. A script's model is a file that the script wrote. */
     void take(Report.ModelFile model) throws IOException {
         if (model.isEarlier()) {
-            write(directory.resolve(RunEvent.LossRise.EARLIER_MODEL), model);
+            new ScriptModelFiles(directory.resolve(RunEvent.LossRise.EARLIER_MODEL)).write(model.content());
             return;
         }
         newest = model;
         if (trial.experiment().hasScript()) {
-            write("model");
+            ScriptModelFiles.in(directory).write(model.content());
         }
     }
 
@@ -76,18 +76,11 @@ final class SavedModels {
     }
 
     private void write(String name) throws IOException {
-        write(directory.resolve(file(name)), newest);
-    }
-
-    private void write(Path file, Report.ModelFile model) throws IOException {
+        Path file = directory.resolve(file(name));
         if (trial.experiment().hasScript()) {
-            AtomicFile.write(file, out -> {
-                for (byte[] chunk : model.content().arrays()) {
-                    out.write(chunk);
-                }
-            });
+            new ScriptModelFiles(file).writeCopy(newest.content());
         } else {
-            ModelFiles.writeNpz(file, model.numbers(), trial.sharedProblem().layers());
+            ModelFiles.writeNpz(file, newest.numbers(), trial.sharedProblem().layers());
         }
     }
 
@@ -101,7 +94,7 @@ final class SavedModels {
             return null;
         }
         Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("file", file(BEST));
+        fields.put("file", new ScriptModelFiles(directory.resolve(file(BEST))).path().getFileName().toString());
         fields.put("round", best.round());
         fields.put("metric", keep.best().column());
         fields.put("value", best.get(keep.best().column()));

@@ -22,6 +22,7 @@ import laconic.node.event.LoopProgress;
 import laconic.node.event.Tally;
 import laconic.report.directory.MeanModel;
 import laconic.report.directory.RunDirectory;
+import laconic.report.directory.ScriptModelFiles;
 import laconic.report.directory.Warning;
 
 /** Judges a run at its end: its warnings, what failures have cost it, and whether it is incomplete or degraded. */
@@ -87,7 +88,7 @@ final class Verdict {
         List<Warning> named = script.warnings();
         warnings.addAll(named);
         if (last != null && modelRound > last.round() && !Double.isNaN(Row.evaluatedLoss(last))) {
-            warnings.add(new Warning("model.safetensors has the model after round " + modelRound
+            warnings.add(new Warning(ScriptModelFiles.in(directory).path().getFileName() + " has the model after round " + modelRound
                     + ". The last evaluation is of round " + last.round() + "."));
         }
         warnOfLosses(finished, last, modelRound);

@@ -26,11 +26,11 @@ from laconic._exchange.motion import Motion
 from laconic._exchange.residual import Residual
 from laconic._exchange.room import Room
 from laconic._exchange.staging import Staging
-from laconic._exchange.trained_parameters import Piece, Spans, TrainedParameters, as_real
+from laconic._exchange.trained_parameters import Piece, Spans, TrainedParameters
 from laconic._exchange.weight_copies import WeightCopies
 
-Common = Callable[[], Generator[tuple[Piece, torch.Tensor]]]
-"""Gives the common model of the present request, in pieces of the unsharded model."""
+Common = Callable[..., Generator[tuple[Piece, torch.Tensor]]]
+"""Gives the common model of the present request, in pieces of the unsharded model. See `Ranges.common`."""
 
 OnPiece = Callable[[Piece, torch.Tensor], None]
 """Gets each piece of the common model, in the worker's first process."""
@@ -287,13 +287,6 @@ class Exchange:
         self._is_reported = self.is_as_sent = False
         self.trained.reshard()
         self.trained.on_holders(take_all)
-
-    def common_on_disk(self) -> dict[int, torch.Tensor]:
-        """The whole common model, by the ids of the parameters. The leader calls it alone."""
-        wholes = sharded.on_disk([(p.shape, p.dtype) for p in self.trained.parameters])
-        for piece, common in self.common():
-            as_real(wholes[piece.parameter]).view(-1)[piece.inside] = common
-        return dict(zip(map(id, self.trained.parameters), wholes))
 
     def _copy(self, piece: Piece, common: torch.Tensor) -> None:
         with self.trained.writing(piece) as values:

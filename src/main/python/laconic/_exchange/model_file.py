@@ -3,14 +3,13 @@
 from __future__ import annotations
 
 import warnings
-from collections.abc import Callable, Container, Mapping
-from typing import Any
+from collections.abc import Callable, Container, Iterable, Iterator, Mapping
 
 import numpy as np
 import torch
 
 from laconic import _device, tensorfile
-from laconic._exchange import sharded
+from laconic._exchange import blocks, sharded
 
 WRAPPERS = (torch.nn.DataParallel, torch.nn.parallel.DistributedDataParallel)
 
@@ -38,16 +37,19 @@ UNKNOWN_TO_NUMPY = {
 METADATA = {"format": "pt"}
 """The file's metadata. Without it, `from_pretrained` of older versions of transformers refuses the file."""
 
+Pieces = Callable[[], Iterable[torch.Tensor]]
+"""Gives a parameter's values in row-major order, in any real type. A complex number is two of them."""
+
 
 class LazyArray:
-    """A tensor that is copied to the host only when NumPy converts it.
+    """A tensor that is copied to the host block by block, when it is written.
 
     A contiguous parameter on the CPU is not copied.
     """
 
-    def __init__(self, tensor: torch.Tensor, is_parameter: bool) -> None:
-        """Raises a TypeError if the file format has no such type."""
-        self._tensor = tensor.detach()
+    def __init__(self, tensor: torch.Tensor, is_parameter: bool, pieces: Pieces | None = None) -> None:
+        """pieces: replace the tensor's values. Raises a TypeError if the file format has no such type."""
+        self._tensor, self._pieces = tensor.detach(), pieces
         # NumPy makes a tensor's memory fixed in size, and an observer resizes its buffers.
         self._copies = not is_parameter
         self.shape = tuple(tensor.shape)
@@ -56,9 +58,11 @@ class LazyArray:
         if self.type == "F4" and not self.shape:
             raise TypeError("a pair of 4-bit numbers needs a dimension")
 
-    def __array__(self, dtype: Any = None, copy: bool | None = None) -> np.ndarray:
-        array = _array(_device.to_host(self._tensor, self._copies))
-        return array.astype(dtype or array.dtype, copy=bool(copy))
+    def blocks(self) -> Iterator[np.ndarray]:
+        if self._pieces:
+            dtype = torch.float32 if self._tensor.is_complex() else self._tensor.dtype
+            return (_array(each.to(dtype)) for each in self._pieces())
+        return (_array(_device.to_host(each, self._copies)) for (each,) in blocks.of(self._tensor))
 
 
 def unwrapped(model: torch.nn.Module) -> torch.nn.Module:
@@ -92,28 +96,32 @@ def arrays(
     trained: Container[int] | None = None,
     weights: Mapping[str, torch.Tensor] | None = None,
     choose: Callable[[dict[str, LazyArray]], dict[str, LazyArray]] = dict,
+    common: Mapping[str, Pieces] | None = None,
 ) -> dict[str, LazyArray]:
     """The state's arrays, under the names that the module has without any wrappers.
 
     Warns of entries that are not arrays. Tied weights appear under each of their names, as `load_state_dict` requires.
     trained: the ids of the parameters to include; None for all. weights: values to write in place of the model's.
-    choose: returns the arrays that may be written. It and `weights` have the names of the unwrapped module.
+    common: the values of parameters that `weights` lacks. choose: returns the arrays that may be written.
+    These three have the names of the unwrapped module.
     """
     found, others = {}, []
     module = unwrapped(model)
     parameters = dict(module.named_parameters(remove_duplicate=False))
     frozen = {name for name, p in parameters.items() if trained is not None and id(p) not in trained}
     for name, own in module.state_dict().items():
-        if _owner(name, parameters) in frozen:
+        if owner_of(name, parameters) in frozen:
             continue
-        value = weights[name].to(own.dtype) if weights and name in weights and isinstance(own, torch.Tensor) else own
-        if sharded.is_sharded(value):  # It is frozen, and a wrapper has changed its name.
+        value, pieces = own, common.get(name) if common else None
+        if weights and name in weights and isinstance(own, torch.Tensor):
+            value, pieces = weights[name].to(own.dtype), None
+        if sharded.is_sharded(value) and not pieces:  # It is frozen, and a wrapper has changed its name.
             continue
         if not isinstance(value, torch.Tensor) or value.layout != torch.strided or value.is_quantized:
             others.append(name)
             continue
         try:
-            found[name] = LazyArray(value, name in parameters)
+            found[name] = LazyArray(value, name in parameters, pieces)
         except TypeError:
             others.append(name)
     if others:
@@ -125,11 +133,12 @@ def arrays(
     return {plain_name(module, name): each for name, each in choose(found).items()}
 
 
-def write(path: str, arrays: Mapping[str, LazyArray]) -> None:
-    tensorfile.write(path, arrays, {name: each.type for name, each in arrays.items() if each.type}, METADATA)
+def write(path: str, arrays: Mapping[str, LazyArray]) -> str:
+    """As `tensorfile.write`."""
+    return tensorfile.write(path, arrays, {name: each.type for name, each in arrays.items() if each.type}, METADATA)
 
 
-def _owner(name: str, parameters: Container[str]) -> str:
+def owner_of(name: str, parameters: Container[str]) -> str:
     """The parameter that an entry describes, as `layer.weight` for QLoRA's constants `layer.weight.absmax`; else an
     empty name."""
     while name and name not in parameters:

@@ -67,18 +67,18 @@ class Ranges:
         for piece in self._trained.whole_pieces([(start, min(self._trained.size, start + self.length))]):
             yield piece, slot[piece.place.start - start : piece.place.stop - start]
 
-    def common(self) -> Generator[tuple[Piece, torch.Tensor]]:
-        """Yields the request's model piece by piece.
+    def common(self, start: int = 0) -> Generator[tuple[Piece, torch.Tensor]]:
+        """Yields the request's model piece by piece. start: the first coordinate of a parameter.
 
         A piece's values are valid until the next one. To stop early, close the generator.
         """
-        self._copy("read", 0)
-        for index in range(self._count):
+        self._copy("read", start // self.length)
+        for index in range(start // self.length, self._count):
             self._wait()
             if index + 1 < self._count:
                 self._copy("read", index + 1)
             try:
-                yield from self._pieces(index)
+                yield from (each for each in self._pieces(index) if each[0].place.start >= start)
             except GeneratorExit:
                 self._wait()
                 raise

@@ -64,6 +64,10 @@ class TrainedParameters:
         parts = torch.split(torch.from_numpy(vector), [shape.numel() for shape in self.layers.values()])
         return [part.view(shape) for part, shape in zip(parts, self.layers.values())]
 
+    def span(self, parameter: int) -> tuple[int, int]:
+        """A parameter's first coordinate, and the one behind its last."""
+        return self._bounds[parameter], self._bounds[parameter + 1]
+
     def tensor(self, parameter: int) -> torch.Tensor:
         """What this process has of a parameter.
 

@@ -1,11 +1,10 @@
-"""Evaluates, exports and finally installs the common model in a training loop, by loading it into the script's own
-model."""
+"""Evaluates, exports and finally installs the common model in a training loop."""
 
 from __future__ import annotations
 
 import traceback
 from collections.abc import Callable, Iterator, Mapping
-from contextlib import contextmanager
+from contextlib import closing, contextmanager
 from functools import partial
 from typing import Any, Protocol
 
@@ -16,6 +15,7 @@ from laconic._channel import group
 from laconic._data.generators import preserving_generators
 from laconic._exchange import local_tensors, model_file, packing, sharded
 from laconic._exchange.buffers import Buffers
+from laconic._exchange.common_reader import CommonReader
 from laconic._exchange.exchange import Exchange
 from laconic._rounds.connection import Connection, Request
 from laconic._rounds.rounds import Rounds
@@ -56,7 +56,8 @@ class CommonModel:
         self.can_evaluate = evaluate is not None
         self.evaluating = False
         self._site, self._final_weights = site, final_weights
-        self._final: tuple[list[torch.Tensor], Request] | None = None
+        self._final: Request | None = None  # the request `end`, until the script has left its block
+        self._final_parameters: list[torch.Tensor] = []  # only if the JVM cannot send them again
 
     def evaluation(self, request: Request) -> dict[str, Any]:
         if self._evaluate is None:
@@ -93,12 +94,12 @@ class CommonModel:
                 raise
             traceback.print_exc()  # The JVM finds no file, and the training goes on.
 
-    def _export(self, request: Request, path: str, with_local: bool) -> None:
+    def _export(self, request: Request, path: str, with_local: bool) -> str:
         with self._buffers.using(_entries(request)) as changed, self._common_weights() as common:
             trained = set(map(id, [*self._exchange.trained.parameters, *changed])) | self._buffers.local.ids()
-            weights = {**common, **(self._final_weights() or {})}
             choose = dict if with_local else partial(self._connection.channel.gate.part, "model file")
-            model_file.write(path, self._late.with_waiting(model_file.arrays(self._model, trained, weights, choose)))
+            arrays = model_file.arrays(self._model, trained, self._final_weights(), choose, common)
+            return model_file.write(path, self._late.with_waiting(arrays))
 
     def _export_for_machine(self, request: Request) -> None:
         """The file equals the one in the run directory."""
@@ -109,8 +110,7 @@ class CommonModel:
 
     def _export_for_site(self, request: Request) -> None:
         try:
-            path = local_tensors.site_file(self._site())
-            self._export(request, path, with_local=True)
+            path = self._export(request, local_tensors.site_file(self._site()), with_local=True)
             print(f"This site's model, with its local tensors, is in {path}")
         except OSError as error:
             self._connection.warn(
@@ -119,19 +119,12 @@ class CommonModel:
             )
 
     @contextmanager
-    def _common_weights(self) -> Iterator[dict[str, torch.Tensor]]:
-        """Loads the common parameters for the `with` block.
-
-        A sharded model has no room for them, so they are yielded instead.
-        """
-        if self._exchange.trained.is_sharded:
-            wholes = self._exchange.common_on_disk()
-            yield {
-                name: wholes[id(p)]
-                for name, p in model_file.unwrapped(self._model).state_dict(keep_vars=True).items()
-                if id(p) in wholes
-            }
-            return
+    def _common_weights(self) -> Iterator[dict[str, model_file.Pieces]]:
+        """Yields the common parameters. If the module's state needs that, it loads them for the `with` block instead."""
+        with closing(CommonReader(self._exchange, self._model)) as reader:
+            if (common := reader.by_name()) is not None:
+                yield common
+                return
         with self._rounds.preserving_own_model():
             self._exchange.load()
             yield {}
@@ -156,7 +149,9 @@ class CommonModel:
             connection.warn(warning)
         self._complete(request)
         if is_in_block:
-            self._final = [_device.to_host(each, copy=True) for each in exchange.trained.tensors()], request
+            self._final = request
+            if not request.get("stays"):
+                self._final_parameters = [_device.to_host(each, copy=True) for each in exchange.trained.tensors()]
 
     def _complete(self, request: Request) -> None:
         entries = _entries(request)
@@ -168,12 +163,16 @@ class CommonModel:
 
     def restore_final(self) -> None:
         """Restores the final model, which the script may have changed while it left the block."""
-        if self._final:
-            (parameters, request), self._final = self._final, None
-            with self._exchange.copies.following(self._exchange.trained.whole):
-                for tensor, final in zip(self._exchange.trained.tensors(), parameters):
-                    tensor.copy_(final)
-            self._complete(request)
+        request, self._final = self._final, None
+        if not request:
+            return
+        with self._exchange.copies.following(self._exchange.trained.whole):
+            if request.get("stays"):  # The JVM answers until the script exits.
+                self._exchange.load()
+            for tensor, final in zip(self._exchange.trained.tensors(), self._final_parameters):
+                tensor.copy_(final)
+        self._final_parameters = []
+        self._complete(request)
 
 
 def _measured(evaluate: Evaluate) -> dict[str, float]:

@@ -12,6 +12,8 @@ import laconic.script.process.PythonScripts;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Every machine of a whole job gets the result, and {@code laconic fetch --model} gets the model meanwhile. */
 @Tag("long")
@@ -19,7 +21,7 @@ class ResultTest {
 
     /** Until the file "go" exists, the training crawls. */
     private static final String CRAWL = """
-            import os, time, torch, laconic
+            import glob, os, time, torch, laconic
 
             def crawl(step):
                 if step > 12 and not os.path.exists("../go"):
@@ -57,6 +59,26 @@ class ResultTest {
                     (model.own_head(model.shared(rows)) - rows).square().mean().backward()
                     optimizer.step()
                     crawl(run.step)
+            """;
+
+    /** Three million parameters in three shards. The script compares its final model with the files. */
+    private static final String SHARDED = CRAWL + """
+            from laconic import tensorfile
+
+            tensorfile.SHARD_BYTES = 4_000_000
+            model = torch.nn.ParameterList(torch.zeros(1000, 1000) for _ in range(3))
+            optimizer = torch.optim.SGD(model.parameters(), 0.01)
+            with laconic.sync(model, optimizer) as run:
+                for step in run.steps(30):
+                    for p in model:
+                        p.grad = torch.rand_like(p)
+                    optimizer.step()
+                    crawl(step)
+            for path in glob.glob("../*/run/model.safetensors.index.json") + glob.glob("runs/*/*.index.json"):
+                saved = tensorfile.read(path)
+                assert all(p.any() and (saved[name] == p.numpy()).all() for name, p in model.state_dict().items())
+            (fetched,) = glob.glob("../model-step-*.index.json")
+            assert tensorfile.read(fetched).keys() == model.state_dict().keys()
             """;
 
     @TempDir
@@ -117,6 +139,31 @@ class ResultTest {
                 assertThat(modelInLastLine(machines, site))
                         .hasSameBinaryContentAs(directory.resolve("rented/run/model.safetensors"));
             }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"--members 2", "--no-training --members 1"})
+    @Tag("slow")
+    void aLargeModelIsInEqualShardsOnEachMachine(String options) throws Exception {
+        try (SiteMachines machines = new SiteMachines(directory, "train.py", SHARDED)) {
+            machines.invite("cloud", options + " --out run");
+            machines.join("lima");
+            await().atMost(SiteMachines.TIMEOUT).until(() -> Files.exists(directory.resolve("lima/crawls")));
+            Cli fetched = Cli.run("fetch", "--token", machines.token(), "--model", directory);
+            Files.createFile(directory.resolve("go"));
+            assertThat(fetched.out().strip()).as(fetched.err()).endsWith(".safetensors.index.json");
+
+            assertThat(machines.exitCodes()).as(machines.terminal("cloud")).containsExactly(0, 0);
+            Path run = directory.resolve("cloud/run");
+            Path index = modelInLastLine(machines, "lima");
+            assertThat(index).hasFileName("model.safetensors.index.json");
+            for (int number = 1; number <= 3; number++) {
+                String shard = "model-0000" + number + "-of-00003.safetensors";
+                assertThat(index.resolveSibling(shard)).hasSameBinaryContentAs(run.resolve(shard));
+            }
+            assertThat(machines.terminal("cloud")).contains("model: run/model.safetensors.index.json");
+            assertThat(run).isDirectoryNotContaining("glob:**/{.export-*,*.tmp,model.safetensors}");
         }
     }
 

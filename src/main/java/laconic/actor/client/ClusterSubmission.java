@@ -33,7 +33,7 @@ import laconic.network.routing.ServerEndpoint;
 import laconic.network.tls.CertifiedHost;
 import laconic.node.Message;
 import laconic.node.Report;
-import laconic.store.OpenFile;
+import laconic.store.ModelSpool;
 
 /** Submits an experiment to a cluster, or resumes a run, and receives the run's reports. The calling process is a client, not a member. */
 public final class ClusterSubmission implements AutoCloseable {
@@ -340,7 +340,7 @@ public final class ClusterSubmission implements AutoCloseable {
         try {
             FrameCodec.Envelope envelope = frame == null ? null : codec.decode(0, frame, segments);
             if (envelope != null && envelope.message() instanceof Message.FileChunk chunk) {
-                file = chunk.index() == 0 ? OpenFile.temporary() : file;
+                file = chunk.index() == 0 ? new ModelSpool() : file;
                 file.append(chunk.chunk().bytes());
                 return chunk.index() + 1 < chunk.count() ? null : new Report.ModelFile(chunk.round(), file.chunks());
             }

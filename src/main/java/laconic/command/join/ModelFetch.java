@@ -2,13 +2,13 @@ package laconic.command.join;
 
 import java.io.DataInputStream;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Locale;
+import laconic.compress.coding.Chunks;
 import laconic.experiment.BadInputException;
 import laconic.job.status.LeaderSearch;
 import laconic.job.status.ModelTransfer;
@@ -18,14 +18,13 @@ import laconic.network.call.Caller;
 import laconic.network.call.RunCall;
 import laconic.process.ExitCodes;
 import laconic.process.Timeouts;
-import laconic.report.directory.AtomicFile;
+import laconic.report.directory.ScriptModelFiles;
 import laconic.report.terminal.ProgressLine;
 import laconic.report.terminal.RemoteProgress;
+import laconic.store.ModelSpool;
 
 /** {@code laconic fetch --model}: writes the newest common model of a running job into a file. */
 final class ModelFetch {
-
-    private static final int BLOCK_BYTES = 1 << 20;
 
     private final Path target;
     private final PrintWriter out;
@@ -67,29 +66,27 @@ final class ModelFetch {
     private void receive(DataInputStream in) throws IOException {
         ModelTransfer.Head head = ModelTransfer.receive(in, () -> progress.show("a worker is writing the model"));
         Path file = Files.isDirectory(target) ? target.resolve("model-step-" + head.step() + ".safetensors") : target;
+        ScriptModelFiles files = new ScriptModelFiles(file);
         try {
-            AtomicFile.write(file, bytes -> copy(in, head.length(), bytes));
+            files.write(spool(in, head.length(), ModelSpool.in(file.toAbsolutePath().getParent())));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
         progress.clear();
-        out.println("the model of step " + head.step() + " is in " + file);
+        out.println("the model of step " + head.step() + " is in " + files.path());
     }
 
-    private void copy(DataInputStream in, long length, OutputStream file) throws IOException {
-        byte[] block = new byte[BLOCK_BYTES];
+    private Chunks spool(DataInputStream in, long length, ModelSpool model) throws IOException {
         long shown = System.nanoTime();
         for (long done = 0; done < length; ) {
-            int count = in.read(block, 0, (int) Math.min(block.length, length - done));
-            if (count < 0) {
-                throw new IOException("the leader has ended the connection");
-            }
-            file.write(block, 0, count);
-            done += count;
+            byte[] chunk = ModelTransfer.receiveChunk(in);
+            model.append(chunk);
+            done += chunk.length;
             if (System.nanoTime() - shown > Duration.ofSeconds(1).toNanos()) {
                 shown = System.nanoTime();
                 progress.show(String.format(Locale.ROOT, "the model: %.1f of %.1f MB", done / 1e6, length / 1e6));
             }
         }
+        return model.chunks();
     }
 }

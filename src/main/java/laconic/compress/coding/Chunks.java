@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 
 /**
  * A long byte sequence in consecutive chunks, such as a checkpoint or a model file. It may be longer than an array, and need not be in
@@ -50,6 +51,11 @@ public record Chunks(List<Chunk> all) {
 
         void append(byte[] chunk);
 
+        /** Whether the spool has all bytes without any further chunk. It may have found them in its own process. */
+        default boolean isComplete() {
+            return false;
+        }
+
         Chunks chunks();
     }
 
@@ -70,6 +76,13 @@ public record Chunks(List<Chunk> all) {
 
     public static Chunks of(List<byte[]> arrays) {
         return new Chunks(arrays.stream().map(Chunk::of).toList());
+    }
+
+    /** Copies of these bytes, in chunks of at most this size. */
+    public static Chunks cut(byte[] bytes, int size) {
+        return of(IntStream.range(0, Math.ceilDiv(bytes.length, size))
+                .mapToObj(k -> Arrays.copyOfRange(bytes, k * size, (int) Math.min(bytes.length, (k + 1L) * size)))
+                .toList());
     }
 
     public long length() {

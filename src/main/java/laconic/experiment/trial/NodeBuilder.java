@@ -53,6 +53,7 @@ import laconic.script.process.LoopSettings;
 import laconic.script.process.ScriptModel;
 import laconic.script.worker.LoopNode;
 import laconic.store.FloatFile;
+import laconic.store.ModelSpool;
 import laconic.store.OpenFile;
 
 /** Creates the workers, peers and hub of a {@link Trial}, each with the wrappers that its problem needs. */
@@ -129,7 +130,7 @@ final class NodeBuilder {
             Calibration calibration =
                     LocalConfig.rounds(experiment).calibration(problem.modelLayers(), experiment.hasOwnData(), process);
             hub = new LoopHub(
-                    hub, plan(), experiment.workersMin(), process, everyModel, calibration, OpenFile::temporary);
+                    hub, plan(), experiment.workersMin(), process, everyModel, calibration, ModelSpool::new);
         }
         return everyModel ? hub : new CountingHub(hub);
     }
@@ -258,7 +259,7 @@ final class NodeBuilder {
                                 && !experiment.gossipsInFragments()
                                 && trial.dimension()
                                         <= RangeRules.LARGE, // The report compares the model with the peers' distance.
-                        OpenFile::temporary,
+                        ModelSpool::new,
                         trial.host().cancelled()::get,
                         false);
     }

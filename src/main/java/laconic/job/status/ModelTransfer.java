@@ -2,6 +2,7 @@ package laconic.job.status;
 
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.concurrent.CompletableFuture;
@@ -13,10 +14,11 @@ import laconic.compress.coding.Chunks;
 import laconic.network.call.RunCall;
 import laconic.report.terminal.RemoteProgress;
 import laconic.script.message.StepModel;
+import laconic.store.LargeModel;
 
 /**
  * Both ends of {@link RunCall#MODEL}. While a script writes the file, the leader sends a byte each second. Then comes a refusal, or the model's
- * step, its length and its bytes.
+ * step, its length, and its chunks, each behind its own length.
  */
 public final class ModelTransfer {
 
@@ -63,7 +65,7 @@ public final class ModelTransfer {
     private static void send(StepModel model, DataOutputStream out) throws IOException {
         if (model == null) {
             refuse(
-                    "no worker can give the model now, because none trains yet or any more, or a temporary folder is full;"
+                    "no worker can give the model now, because none trains yet or any more, or a disk is full;"
                             + " laconic status shows what the run does",
                     out);
             return;
@@ -73,6 +75,7 @@ public final class ModelTransfer {
         out.writeLong(model.file().length());
         try {
             for (Chunks.Chunk chunk : model.file().all()) {
+                out.writeInt(chunk.length());
                 out.write(chunk.bytes());
             }
         } catch (UncheckedIOException e) {
@@ -95,5 +98,20 @@ public final class ModelTransfer {
             throw new Refusal(RemoteProgress.printable(in.readUTF()));
         }
         return new Head(in.readLong(), in.readLong());
+    }
+
+    /** The next chunk after the head. */
+    public static byte[] receiveChunk(DataInputStream in) throws IOException {
+        try {
+            int length = in.readInt();
+            if (length <= 0 || length > LargeModel.BYTES_MIN) {
+                throw new IOException("the leader has another release of Laconic");
+            }
+            byte[] chunk = new byte[length];
+            in.readFully(chunk);
+            return chunk;
+        } catch (EOFException e) {
+            throw new IOException("the leader has ended the connection", e);
+        }
     }
 }

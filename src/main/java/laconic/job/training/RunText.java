@@ -26,6 +26,7 @@ import laconic.report.Recorder;
 import laconic.report.Units;
 import laconic.report.directory.LossRises;
 import laconic.report.directory.RunDirectory;
+import laconic.report.directory.ScriptModelFiles;
 import laconic.report.directory.Warning;
 import laconic.report.terminal.LoopText;
 
@@ -193,11 +194,9 @@ final class RunText {
                 out.println("  " + recorder.mean().sentence());
             }
             if (recorder.modelRound() > 0) {
-                out.println("  model: " + folder.file("model.safetensors"));
+                out.println("  model: " + ScriptModelFiles.in(folder.path()).path());
             }
-            if (LossRises.hasEarlierModel(folder.path())) {
-                out.println("  earlier model: " + folder.file(RunEvent.LossRise.EARLIER_MODEL));
-            }
+            LossRises.earlierModel(folder.path()).ifPresent(file -> out.println("  earlier model: " + file));
             LossRises.last(folder.path()).forEach(each -> out.println("  " + each));
             if (recorder.best() != null) {
                 Map<String, Object> best = recorder.best();

@@ -1,5 +1,6 @@
 package laconic.job.training;
 
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
@@ -41,6 +42,8 @@ import laconic.report.terminal.WorkLine;
 import laconic.script.message.LoopRequest;
 import laconic.script.process.TrainingLoop;
 import laconic.store.Checkpoint;
+import laconic.store.ExportFolder;
+import laconic.store.LargeModel;
 
 /** Drives one run for the commands: assembles the experiment, records reports, shows progress, and returns the exit code. */
 public final class Training {
@@ -345,7 +348,8 @@ public final class Training {
                     .ifPresent(change -> shown.accept(new Report.Script(0, 0, new RunEvent.Warning(change))));
         }
         String why = "nothing was left to happen";
-        try {
+        boolean isLarge = (long) Float.BYTES * trial.dimension() >= LargeModel.BYTES_MIN;
+        try (Closeable _ = isLarge && resolved.hasScript() ? ExportFolder.allowIn(folder.path()) : null) {
             try {
                 host.run(trial, shown.andThen(version::onReport).andThen(watcher.apply(trial)));
             } catch (ClusterException e) {

@@ -1,7 +1,6 @@
 package laconic.job.worker;
 
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
@@ -22,7 +21,7 @@ import laconic.node.event.Fault;
 import laconic.process.ExitCodes;
 import laconic.process.Work;
 import laconic.report.Version;
-import laconic.report.directory.AtomicFile;
+import laconic.report.directory.ScriptModelFiles;
 import laconic.script.message.KeptAtStop;
 import laconic.script.process.TrainingLoop;
 
@@ -179,14 +178,10 @@ public final class LocalWorkers implements WorkersPort {
 
     private String write(Report.ModelFile model) {
         try {
-            Path file = RunFolder.named(setup.experiment().name(), Clock.systemUTC())
-                    .file("model.safetensors");
-            AtomicFile.write(file, out -> {
-                for (byte[] chunk : model.content().arrays()) {
-                    out.write(chunk);
-                }
-            });
-            return "the newest common model, of round " + model.round() + ", is in " + file;
+            ScriptModelFiles files = ScriptModelFiles.in(
+                    RunFolder.named(setup.experiment().name(), Clock.systemUTC()).path());
+            files.write(model.content());
+            return "the newest common model, of round " + model.round() + ", is in " + files.path();
         } catch (IOException | RuntimeException e) {
             return "the newest common model cannot be written: " + e.getMessage();
         }

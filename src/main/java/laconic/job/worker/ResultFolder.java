@@ -1,8 +1,6 @@
 package laconic.job.worker;
 
 import java.io.IOException;
-import java.nio.channels.FileChannel;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.Objects;
@@ -15,6 +13,7 @@ import laconic.experiment.BadInputException;
 import laconic.job.training.ClusterRun;
 import laconic.job.training.Failures;
 import laconic.job.training.RunFolder;
+import laconic.report.directory.ScriptModelFiles;
 import laconic.script.process.ResultCopy;
 
 /**
@@ -22,8 +21,6 @@ import laconic.script.process.ResultCopy;
  * disk. Otherwise it is a new folder in the place of one.
  */
 public final class ResultFolder implements ResultCopy {
-
-    private static final String MODEL = "model.safetensors";
 
     /**
      * @param runs the parent of run directories
@@ -71,7 +68,7 @@ public final class ResultFolder implements ResultCopy {
         } catch (BadInputException e) {
             onFailure("This machine cannot write its copy of the model: " + e.getMessage() + ".");
         }
-        return folder.map(each -> each.file(MODEL).toAbsolutePath());
+        return folder.map(each -> ScriptModelFiles.in(each.path()).name().toAbsolutePath());
     }
 
     /** After a takeover on a shared disk, the run directory is beside that of {@code --out}. */
@@ -127,13 +124,14 @@ public final class ResultFolder implements ResultCopy {
     /** After the scripts' end: makes the model file last, and says where it is. Empty if this machine has none. */
     Optional<String> conclude() {
         return folder.flatMap(each -> {
-            Path file = each.file(MODEL);
-            if (!Files.exists(file)) {
+            ScriptModelFiles files = ScriptModelFiles.in(each.path());
+            Path file = files.path();
+            if (!files.exists()) {
                 each.abandon();
                 return Optional.empty();
             }
-            try (FileChannel channel = FileChannel.open(file)) {
-                channel.force(true);
+            try {
+                files.force();
             } catch (IOException e) {
                 onFailure(file + " may be incomplete: " + Failures.reason(e) + ".");
             }

@@ -128,7 +128,7 @@ final class PendingEvaluation {
         }
         spool = fetched == 0 ? spools.get() : spool;
         spool.append(chunk.chunk().bytes());
-        if (++fetched == chunk.count()) {
+        if (++fetched == chunk.count() || spool.isComplete()) {
             return spool.chunks();
         }
         fetchNext(out);

@@ -67,7 +67,7 @@ public final class AtomicFile {
     }
 
     /** Makes the rename itself durable, where the system lets a directory be opened (Windows does not). */
-    private static void syncDirectory(Path directory) {
+    static void syncDirectory(Path directory) {
         try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
             channel.force(true);
         } catch (IOException unsupported) {

@@ -7,6 +7,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.stream.Stream;
 import laconic.node.event.RunEvent;
@@ -43,8 +44,11 @@ public final class LossRises {
         return List.copyOf(last);
     }
 
-    public static boolean hasEarlierModel(Path directory) {
-        return Files.exists(directory.resolve(RunEvent.LossRise.EARLIER_MODEL));
+    /** The model from before a jump, if the run has kept one. */
+    public static Optional<Path> earlierModel(Path directory) {
+        return Optional.of(new ScriptModelFiles(directory.resolve(RunEvent.LossRise.EARLIER_MODEL)))
+                .filter(ScriptModelFiles::exists)
+                .map(ScriptModelFiles::path);
     }
 
     /** Adds the fields of {@code summary.json}. */
@@ -53,8 +57,6 @@ public final class LossRises {
         if (!sentences.isEmpty()) {
             summary.put(FIELD, sentences);
         }
-        if (hasEarlierModel(directory)) {
-            summary.put("earlier_model", RunEvent.LossRise.EARLIER_MODEL);
-        }
+        earlierModel(directory).ifPresent(file -> summary.put("earlier_model", file.getFileName().toString()));
     }
 }

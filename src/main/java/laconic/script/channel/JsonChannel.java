@@ -9,10 +9,12 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
+import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import laconic.script.message.ScriptExit;
 
@@ -64,10 +66,7 @@ public final class JsonChannel implements Closeable {
             write(request, bytes);
             Line answer = next();
             while (answer.fields.path("progress").isBoolean()) {
-                byte[] reply = listener.onProgress(answer, this);
-                if (reply != null) {
-                    write(Map.of(), reply);
-                }
+                onProgress(answer);
                 answer = next();
             }
             if (answer.fields.path("error").isTextual()) {
@@ -87,10 +86,36 @@ public final class JsonChannel implements Closeable {
         }
     }
 
+    private void onProgress(Line progress) throws IOException, ProcessGoneException {
+        byte[] reply = listener.onProgress(progress, this);
+        if (reply != null) {
+            write(Map.of(), reply);
+        }
+    }
+
+    /** Answers the process's progress lines outside any request, and returns when {@code end} is complete. */
+    public void listenUntil(CompletableFuture<?> end) throws ProcessGoneException {
+        try (Selector selector = Selector.open()) {
+            channel.register(selector, SelectionKey.OP_READ);
+            end.whenComplete((done, e) -> selector.wakeup());
+            for (int bytes = available(); bytes >= 0 && !end.isDone(); bytes = available()) {
+                if (bytes > 0) {
+                    onProgress(next());
+                } else {
+                    selector.select(key -> {});
+                }
+            }
+        } catch (IOException e) {
+            // The process is exiting.
+        } finally {
+            end.join();
+        }
+    }
+
     /** Passes the progress lines that have arrived since the last reply to the listener. Waits for no further line. */
     public void drain() throws ProcessGoneException {
         try {
-            while (hasInput()) {
+            while (available() > 0) {
                 listener.onProgress(next(), this);
             }
         } catch (IOException e) {
@@ -98,12 +123,16 @@ public final class JsonChannel implements Closeable {
         }
     }
 
-    private boolean hasInput() throws IOException {
-        if (!receiveBuffer.hasRemaining()) {
-            channel.read(receiveBuffer.clear());
+    /** The bytes that can be read at once; negative if the process has closed the channel. */
+    private int available() throws IOException {
+        if (receiveBuffer.hasRemaining()) {
+            return receiveBuffer.remaining();
+        }
+        try {
+            return channel.read(receiveBuffer.clear());
+        } finally {
             receiveBuffer.flip();
         }
-        return receiveBuffer.hasRemaining();
     }
 
     private void write(Map<String, Object> fields, byte[] bytes) throws IOException, ProcessGoneException {

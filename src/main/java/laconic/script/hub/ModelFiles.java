@@ -71,7 +71,7 @@ final class ModelFiles {
 
     CompletableFuture<Report.ModelFile> fetch(int worker, LoopRequest<LoopRequest.Bulk> request) {
         Chunks.Spool file = spools.get();
-        return calls.call(worker, request, file::append)
+        return calls.fetch(worker, request, file)
                 .thenApply(model -> model == null ? null : new Report.ModelFile(model.round(), file.chunks()));
     }
 }

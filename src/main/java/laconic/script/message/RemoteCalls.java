@@ -13,6 +13,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.DoubleConsumer;
 import java.util.function.Function;
@@ -74,6 +75,7 @@ public final class RemoteCalls {
         private final Consumer<byte[]> sink;
         private final List<byte[]> received = new ArrayList<>();
         private final CompletableFuture<byte[]> result = new CompletableFuture<>();
+        private BooleanSupplier hasAll = () -> false;
         private int index;
         private long sent;
         private long lastReplyNanos;
@@ -154,7 +156,17 @@ public final class RemoteCalls {
 
     /** @param sink gets the pieces of a {@link Bulk}, which the result then lacks */
     public <R> CompletableFuture<R> call(int node, LoopRequest<R> request, Consumer<byte[]> sink) {
-        Outgoing call = new Outgoing(node, request, sink);
+        return enqueue(new Outgoing(node, request, sink), request);
+    }
+
+    /** As {@link #call(int, LoopRequest, Consumer)}, but it requests no piece that the spool does not need. */
+    public CompletableFuture<Bulk> fetch(int node, LoopRequest<Bulk> request, Chunks.Spool spool) {
+        Outgoing call = new Outgoing(node, request, spool::append);
+        call.hasAll = spool::isComplete;
+        return enqueue(call, request);
+    }
+
+    private <R> CompletableFuture<R> enqueue(Outgoing call, LoopRequest<R> request) {
         CompletableFuture<R> result = call.result.thenApply(bytes -> decoded(resultOf(request), bytes));
         unsent.add(call);
         wake();
@@ -362,8 +374,9 @@ public final class RemoteCalls {
         } else if (reply.index() == call.index && reply.index() < reply.count()) {
             Consumer<byte[]> sink = call.index++ == 0 ? call.received::add : call.sink;
             sink.accept(reply.piece());
-            watcher.onPiece(call.kind, author, false, reply.index(), reply.count(), reply.piece().length);
-            if (call.index == reply.count()) {
+            int count = call.hasAll.getAsBoolean() ? call.index : reply.count();
+            watcher.onPiece(call.kind, author, false, reply.index(), count, reply.piece().length);
+            if (call.index == count) {
                 complete(reply.id(), Chunks.of(call.received).toBytes());
             } else {
                 send(reply.id(), call, out);

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import laconic.process.Work;
 import laconic.script.channel.DealChannel;
 import laconic.script.channel.JsonChannel;
@@ -184,10 +185,12 @@ final class ChannelSession {
         transfer.offer(x, NONE, NONE);
         Map<String, Object> end = new LinkedHashMap<>(extraFields);
         end.put("do", "end");
+        end.put("stays", source.canRestart());
         ask(end, buffers);
         work.end();
         try (Work _ = Work.begin("waiting for " + source + " to exit")) {
-            source.awaitEnd();
+            // A script that was still in its block reads the model again when it has left that block.
+            lines.listenUntil(CompletableFuture.runAsync(source::awaitEnd, LoopProcesses.THREADS));
         }
         lines.drain(); // A trainer may have evaluated the final model.
     }

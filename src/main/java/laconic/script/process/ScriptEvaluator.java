@@ -2,8 +2,6 @@ package laconic.script.process;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -15,6 +13,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicReference;
 import laconic.compress.coding.Chunks;
 import laconic.math.Ranges;
 import laconic.node.Column;
@@ -24,8 +23,8 @@ import laconic.node.evaluation.AsyncEvaluator;
 import laconic.script.channel.JsonChannel;
 import laconic.script.vector.Parameters;
 import laconic.script.vector.StoredVector;
-import laconic.store.OpenFile;
-import laconic.store.TemporaryFolder;
+import laconic.store.ExportFolder;
+import laconic.store.LargeModel;
 
 /** Answers the hub's evaluation requests by having a script's process compute loss and metrics, and export the model file. */
 public final class ScriptEvaluator {
@@ -82,12 +81,16 @@ public final class ScriptEvaluator {
                     ? processes.loop(worker).models.ask(it, round, x)
                     : processes.ask(worker, it, x, state, NONE);
         });
+        AtomicReference<CompletableFuture<Chunks>> exported = new AtomicReference<>();
+        processes.loops().forEach(loop -> loop.models.evaluatedFile = exported);
         return new Answer(request.round(), asker.thenCompose(each -> result(request.round(), each))) {
-            private CompletableFuture<Chunks> file;
-
             @Override
             public AsyncEvaluator.Pending chunk(int index) {
-                file = file == null ? asker.thenCompose(each -> exportModel(processes.range(), each)) : file;
+                CompletableFuture<Chunks> file = exported.get();
+                if (file == null) {
+                    file = asker.thenCompose(each -> exportModel(processes.range(), each));
+                    exported.set(file);
+                }
                 CompletableFuture<Message> chunk = file.thenApply(Chunks::all)
                         .thenApply(all -> new Message.FileChunk(request.round(), index, all.size(), all.get(index)));
                 return new Answer(request.round(), chunk);
@@ -135,7 +138,7 @@ public final class ScriptEvaluator {
                 model.test() == 0 ? train : asker.ask(request(ScriptRequest.Evaluate.Part.TEST));
         CompletableFuture<Map<String, Double>> own = evaluatePeers();
         CompletableFuture<byte[]> file = attachesModel
-                ? exportModel(processes.range(), asker).thenApply(Chunks::toBytes)
+                ? exportModel(processes.range(), asker).thenApply(LargeModel::toBytes)
                 : CompletableFuture.completedFuture(JsonChannel.NO_BYTES);
         return CompletableFuture.allOf(train, test, own)
                 .thenApply(done -> evaluation(train.join(), test.join(), own.join()))
@@ -232,26 +235,28 @@ public final class ScriptEvaluator {
         return values.stream().reduce(0.0, Double::sum) / values.size();
     }
 
-    /** Has the script export the model, and returns the file in chunks of a range's size. */
+    /** Has the script export the model. A small model's file comes in chunks of a range's size, and any other as a {@link LargeModel}. */
     static CompletableFuture<Chunks> exportModel(int range, Requester asker) {
         try {
-            Path file = Files.createTempFile(TemporaryFolder.onDisk(), "model-", ".safetensors");
-            return asker.ask(new ScriptRequest.Export(file)).handle((measured, e) -> {
-                try {
-                    if (e != null) {
-                        throw new CompletionException(cause(e));
-                    }
-                    Chunks chunks = OpenFile.of(file).chunks(Float.BYTES * range);
-                    return chunks.all().size() == 1 ? Chunks.of(chunks.arrays()) : chunks;
-                } catch (IOException disk) {
-                    throw new UncheckedIOException("the model file cannot be read: " + disk, disk);
-                } finally {
-                    file.toFile().delete();
-                }
-            });
+            ExportFolder folder = ExportFolder.create();
+            return asker.ask(new ScriptRequest.Export(folder.path().resolve("model.safetensors")))
+                    .thenApply(measured -> take(folder, range))
+                    .whenComplete((file, e) -> {
+                        if (e != null) {
+                            folder.close();
+                        }
+                    });
         } catch (IOException e) {
             return CompletableFuture.failedFuture(
                     new UncheckedIOException("the model file cannot be written: " + e, e));
+        }
+    }
+
+    private static Chunks take(ExportFolder folder, int range) {
+        try {
+            return LargeModel.take(folder, Float.BYTES * range);
+        } catch (IOException e) {
+            throw new UncheckedIOException("the model file cannot be read: " + e, e);
         }
     }
 }

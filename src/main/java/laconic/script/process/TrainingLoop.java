@@ -40,6 +40,7 @@ import laconic.script.vector.Precision;
 import laconic.script.worker.Loop;
 import laconic.script.worker.Peers;
 import laconic.store.CheckpointFolders;
+import laconic.store.ExportFolder;
 import laconic.store.RunRecord;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -101,7 +102,7 @@ public final class TrainingLoop implements Loop {
         published.onUnkept = stop::onStateFailed;
         output = new ScriptOutput(script, worker);
         peers = new Peers(machine.workers(), this, local);
-        models = new WholeModels(machine, process, peers);
+        models = new WholeModels(machine, process, peers, this::isAwaited);
         scriptCalls = new ScriptCalls(worker, script, process, machine, peers, stop);
         times = new RoundTimes(worker, machine, published);
         returning = new ReturnProgress(worker, published);
@@ -259,6 +260,10 @@ public final class TrainingLoop implements Loop {
     /** Whether a hub has told the script to end. Another hub can get nothing from it. */
     public boolean isEnding() {
         return isEnding;
+    }
+
+    private boolean isAwaited() {
+        return joined != null && !joined.settings().hasDeadline() && !published.away && !process.lacksScript();
     }
 
     private boolean isReturning() {
@@ -454,7 +459,10 @@ public final class TrainingLoop implements Loop {
         machine.resultCopy().ifPresent(copy -> {
             published.onUnsaved = copy::onFailure;
             fields.put("result", copy.run() + "-" + rounds);
-            copy.claimModelFile().ifPresent(file -> fields.put("path", file.toString()));
+            copy.claimModelFile().ifPresent(file -> {
+                ExportFolder.reclaim();
+                fields.put("path", file.toString());
+            });
         });
         return fields;
     }

@@ -28,7 +28,7 @@ public final class Transfers implements RemoteCalls.Watcher {
     @Override
     public void onPiece(Class<?> request, int peer, boolean isSent, int index, int count, int bytes) {
         String name = (isSent ? SENT : FETCHED).get(request);
-        if (name == null) {
+        if (name == null || isSent && index <= 1) { // A caller in this process needs only a large model's manifest.
             return;
         }
         Work work = open.compute(

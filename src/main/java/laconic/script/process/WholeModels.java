@@ -3,6 +3,9 @@ package laconic.script.process;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import laconic.compress.coding.Chunks;
 import laconic.math.Ranges;
@@ -17,6 +20,7 @@ import laconic.script.vector.Precision;
 import laconic.script.vector.StoredVector;
 import laconic.script.worker.BufferMean;
 import laconic.script.worker.Peers;
+import laconic.store.LargeModel;
 
 /** Moves whole models to and from a training loop: the initial one, the final one, and the file of the newest one. */
 final class WholeModels {
@@ -27,12 +31,16 @@ final class WholeModels {
     /** Rounds with a deadline do not wait for a copy of the model, and may overwrite each attempt. */
     private static final int COPIES_MAX = 10;
 
+    /** A report is held back one more second for so many parameters. */
+    private static final int PARAMETERS_A_SECOND = 1_000_000;
+
     /** A round's model, which the worker may overwrite. {@code replaced} completes when the next round begins. */
     private record Newest(long round, Parameters x, CompletableFuture<Void> replaced) {}
 
     private final ModelProcesses machine;
     private final LoopProcess process;
     private final Peers peers;
+    private final BooleanSupplier isAwaited;
     private final long dimension;
     private final Precision precision;
     private volatile Newest newest;
@@ -41,7 +49,12 @@ final class WholeModels {
     /** The final model, or until then the last evaluated one. */
     volatile Parameters last;
 
-    WholeModels(ModelProcesses machine, LoopProcess process, Peers peers) {
+    /** Holds the file of the last evaluation, while the hub may still fetch it. */
+    volatile AtomicReference<CompletableFuture<Chunks>> evaluatedFile = new AtomicReference<>();
+
+    /** @param isAwaited whether the rounds wait for this worker's report, and its script is there to give one */
+    WholeModels(ModelProcesses machine, LoopProcess process, Peers peers, BooleanSupplier isAwaited) {
+        this.isAwaited = isAwaited;
         this.machine = machine;
         this.process = process;
         this.peers = peers;
@@ -94,6 +107,7 @@ final class WholeModels {
 
     /** Sends the script the final model, and completes when it has exited. */
     CompletableFuture<Void> release(long rounds, Supplier<Map<String, Object>> fields) {
+        evaluatedFile.set(CompletableFuture.failedFuture(new IllegalStateException("the run is over")));
         return buffers(rounds, "export").thenCompose(buffers -> process.release(last, buffers, fields));
     }
 
@@ -110,7 +124,7 @@ final class WholeModels {
         if (it == null || it.round <= after) {
             return CompletableFuture.completedFuture(null);
         }
-        return copy(it).thenCompose(stored -> export(stored.round, stored.x)).exceptionally(e -> null);
+        return exportIntact(it, intact -> export(intact.round, intact.x)).exceptionally(e -> null);
     }
 
     /** The file of {@link TrainingLoop#currentModel}. A script that cannot write it leaves it empty. */
@@ -119,42 +133,55 @@ final class WholeModels {
         if (it == null) {
             return CompletableFuture.completedFuture(null);
         }
-        return copy(it).thenCompose(stored -> ScriptEvaluator.exportModel(
+        return exportIntact(it, intact -> ScriptEvaluator.exportModel(
                         RemoteCalls.PIECE / Float.BYTES,
-                        request -> buffers(stored.round, "export")
+                        request -> buffers(intact.round, "export")
                                 .thenCompose(mean ->
-                                        process.askOptional(new ScriptRequest.WithBuffers(request, mean), stored.x))))
+                                        process.askOptional(new ScriptRequest.WithBuffers(request, mean), intact.x))))
                 .handle((file, e) -> file == null || file.length() == 0 ? null : file);
     }
 
-    private CompletableFuture<Newest> copy(Newest it) {
-        CompletableFuture<Void> copied = new CompletableFuture<>();
-        copying = copied;
-        return store(it, 1).whenComplete((stored, e) -> copied.complete(null));
+    /**
+     * The script reads a large model from the worker itself, and the round waits meanwhile. A round that would not wait could overwrite each
+     * attempt, so the script then reads a copy, which is quicker to make.
+     */
+    private <T> CompletableFuture<T> exportIntact(Newest it, Function<Newest, CompletableFuture<T>> export) {
+        return (long) Float.BYTES * dimension >= LargeModel.BYTES_MIN && isAwaited.getAsBoolean()
+                ? holdingReport(it, export)
+                : holdingReport(it, each -> CompletableFuture.supplyAsync(() -> copy(each), LoopProcesses.THREADS))
+                        .thenCompose(export);
     }
 
-    /** Copies a round's model to a file, or the next round's if the worker overwrites it. */
-    private CompletableFuture<Newest> store(Newest it, int attempt) {
+    private <T> CompletableFuture<T> holdingReport(Newest it, Function<Newest, CompletableFuture<T>> read) {
+        long seconds = Timeouts.current().modelFile().toSeconds() + dimension / PARAMETERS_A_SECOND;
+        CompletableFuture<Void> hold = new CompletableFuture<Void>().completeOnTimeout(null, seconds, TimeUnit.SECONDS);
+        copying = CompletableFuture.allOf(copying, hold);
+        return readIntact(it, read, 1).whenComplete((result, e) -> hold.complete(null));
+    }
+
+    /** Reads a round's model, or the next round's if the worker overwrites it. */
+    private <T> CompletableFuture<T> readIntact(Newest it, Function<Newest, CompletableFuture<T>> read, int attempt) {
         if (attempt > COPIES_MAX) {
             return CompletableFuture.failedFuture(new IllegalStateException("the rounds outrun each copy"));
         }
-        Supplier<Parameters> toFile = () -> {
-            StoredVector file = new StoredVector(dimension, machine.range(), precision);
-            for (long from = 0; from < dimension && !it.x.isOverwritten(); from += VectorTransfer.BLOCK) {
-                file.append(precision.encode(it.x, from, (int) Math.min(VectorTransfer.BLOCK, dimension - from)));
-            }
-            return file.values();
-        };
-        return CompletableFuture.supplyAsync(toFile, LoopProcesses.THREADS)
-                .thenCompose(copy -> it.x.isOverwritten()
-                        ? it.replaced
-                                .copy()
-                                .orTimeout(NEXT_ROUND_SECONDS, TimeUnit.SECONDS)
-                                .thenCompose(next -> store(newest, attempt + 1))
-                        : CompletableFuture.completedFuture(new Newest(it.round, copy, null)));
+        CompletableFuture<T> reading = it.x.isOverwritten() ? CompletableFuture.completedFuture(null) : read.apply(it);
+        return reading.thenCompose(result -> it.x.isOverwritten()
+                ? it.replaced
+                        .copy()
+                        .orTimeout(NEXT_ROUND_SECONDS, TimeUnit.SECONDS)
+                        .thenCompose(next -> readIntact(newest, read, attempt + 1))
+                : CompletableFuture.completedFuture(result));
     }
 
-    /** Holds back the loop's report of a round while that round's model is copied. Else no copy of a large model would ever be whole. */
+    private Newest copy(Newest it) {
+        StoredVector file = new StoredVector(dimension, machine.range(), precision);
+        for (long from = 0; from < dimension && !it.x.isOverwritten(); from += VectorTransfer.BLOCK) {
+            file.append(precision.encode(it.x, from, (int) Math.min(VectorTransfer.BLOCK, dimension - from)));
+        }
+        return new Newest(it.round, file.values(), null);
+    }
+
+    /** Holds back the loop's report of a round while that round's model is read. Else no reading of a large model would ever be whole. */
     <T> CompletableFuture<T> afterCopy(CompletableFuture<T> report, Parameters x) {
         CompletableFuture<T> held =
                 report.thenCompose(value -> x.isOverwritten() ? report : copying.thenCompose(copied -> report));
