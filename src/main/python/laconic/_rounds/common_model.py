@@ -120,7 +120,7 @@ class CommonModel:
 
     @contextmanager
     def _common_weights(self) -> Iterator[dict[str, model_file.Pieces]]:
-        """Yields the common parameters. If the module's state needs that, it loads them for the `with` block instead."""
+        """Yields the common parameters, or loads them for the `with` block if the module's state needs that."""
         with closing(CommonReader(self._exchange, self._model)) as reader:
             if (common := reader.by_name()) is not None:
                 yield common

@@ -81,6 +81,22 @@ class ResultTest {
             assert tensorfile.read(fetched).keys() == model.state_dict().keys()
             """;
 
+    private static final String SPOILS = """
+            import torch, laconic
+
+            model = torch.nn.Linear(2, 2)
+            optimizer = torch.optim.SGD(model.parameters(), 0.01)
+            with laconic.sync(model, optimizer) as run:
+                try:
+                    for step in run.steps(10**9):
+                        model(torch.ones(2)).sum().backward()
+                        optimizer.step()
+                finally:
+                    model.weight.data.zero_()
+            from laconic.tensorfile import read
+            assert model.weight.any() and model.weight.tolist() == read("run/model.safetensors")["weight"].tolist()
+            """;
+
     @TempDir
     private Path directory;
 
@@ -164,6 +180,15 @@ class ResultTest {
             }
             assertThat(machines.terminal("cloud")).contains("model: run/model.safetensors.index.json");
             assertThat(run).isDirectoryNotContaining("glob:**/{.export-*,*.tmp,model.safetensors}");
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void aScriptThatChangesItsModelAsTheRunEndsItsBlockGetsTheResultBack() throws Exception {
+        try (SiteMachines machines = new SiteMachines(directory, "train.py", SPOILS)) {
+            machines.invite("cloud", "--members 1 --set stop.rounds=3 --out run");
+            assertThat(machines.exitCodes()).as(machines.terminal("cloud")).containsExactly(0);
         }
     }
 

@@ -39,7 +39,8 @@
  * state {bytes}                 → {bytes}; the state that another worker has requested
  * prepare {worker, round}       → {restart}; a returning loop reads its state and copies moments, before its next steps
  * end {result, path}            → {}; the run is over, and x is its model; result: names that, if the machine keeps a copy; path: for its file
- * export {path, optional}       → {}; an optional export leaves the file as it is if the disk is full
+ *     {…, stays}: the JVM answers {@code copy} until the script exits
+ * export {path, optional}       → {}; a large model has shards beside the path; an optional export writes nothing if the disk is full
  * start {}                      → {}; the loop writes its parameters before any training
  *
  * {progress, copy: "read", range}, {progress, copy: "write", range}
