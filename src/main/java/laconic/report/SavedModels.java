@@ -94,7 +94,12 @@ final class SavedModels {
             return null;
         }
         Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("file", new ScriptModelFiles(directory.resolve(file(BEST))).path().getFileName().toString());
+        fields.put(
+                "file",
+                new ScriptModelFiles(directory.resolve(file(BEST)))
+                        .path()
+                        .getFileName()
+                        .toString());
         fields.put("round", best.round());
         fields.put("metric", keep.best().column());
         fields.put("value", best.get(keep.best().column()));

@@ -88,8 +88,8 @@ final class Verdict {
         List<Warning> named = script.warnings();
         warnings.addAll(named);
         if (last != null && modelRound > last.round() && !Double.isNaN(Row.evaluatedLoss(last))) {
-            warnings.add(new Warning(ScriptModelFiles.in(directory).path().getFileName() + " has the model after round " + modelRound
-                    + ". The last evaluation is of round " + last.round() + "."));
+            warnings.add(new Warning(ScriptModelFiles.in(directory).path().getFileName() + " has the model after round "
+                    + modelRound + ". The last evaluation is of round " + last.round() + "."));
         }
         warnOfLosses(finished, last, modelRound);
         if (isWhole && last != null) {

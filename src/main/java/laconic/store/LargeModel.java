@@ -46,8 +46,8 @@ public final class LargeModel {
         for (Path file : files) {
             shards.add(new Shard(file));
         }
-        manifest =
-                new Manifest(UUID.randomUUID(), shards.stream().map(Shard::length).toList());
+        manifest = new Manifest(
+                UUID.randomUUID(), shards.stream().map(Shard::length).toList());
         OPEN.values().removeIf(each -> each.refersTo(null));
         OPEN.put(manifest.id(), new WeakReference<>(this));
     }

@@ -38,7 +38,9 @@ public record StoredModels(Path directory) {
         if (large != null) {
             large.placeAt(shards(round, large.manifest()), true, () -> Files.deleteIfExists(file(round)));
         }
-        putRecord(round, large == null ? content : Chunks.of(List.of(large.manifest().bytes())));
+        putRecord(
+                round,
+                large == null ? content : Chunks.of(List.of(large.manifest().bytes())));
     }
 
     private void putRecord(long round, Chunks content) throws IOException {
@@ -56,9 +58,8 @@ public record StoredModels(Path directory) {
     public Chunks get(long round) throws IOException {
         try (RecordFile file = RecordFile.read(file(round))) {
             Chunks content = file.next("the model").chunks();
-            Manifest manifest = content.all().size() == 1
-                    ? Manifest.in(content.toBytes()).orElse(null)
-                    : null;
+            Manifest manifest =
+                    content.all().size() == 1 ? Manifest.in(content.toBytes()).orElse(null) : null;
             return manifest == null ? content : open(shards(round, manifest));
         } catch (NoSuchFileException e) {
             return null;
@@ -83,7 +84,8 @@ public record StoredModels(Path directory) {
     public void retain(LongPredicate rounds) throws IOException {
         try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, PREFIX + "*")) {
             for (Path file : files) {
-                String round = file.getFileName().toString().substring(PREFIX.length()).replaceFirst("\\.[0-9]+$", "");
+                String round =
+                        file.getFileName().toString().substring(PREFIX.length()).replaceFirst("\\.[0-9]+$", "");
                 if (!round.matches("[0-9]{1,18}") || !rounds.test(Long.parseLong(round))) {
                     Files.delete(file);
                 }

@@ -68,7 +68,8 @@ final class ModelFetch {
         Path file = Files.isDirectory(target) ? target.resolve("model-step-" + head.step() + ".safetensors") : target;
         ScriptModelFiles files = new ScriptModelFiles(file);
         try {
-            files.write(spool(in, head.length(), ModelSpool.in(file.toAbsolutePath().getParent())));
+            files.write(
+                    spool(in, head.length(), ModelSpool.in(file.toAbsolutePath().getParent())));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -129,8 +129,7 @@ final class NodeBuilder {
         if (experiment.hasLoop()) {
             Calibration calibration =
                     LocalConfig.rounds(experiment).calibration(problem.modelLayers(), experiment.hasOwnData(), process);
-            hub = new LoopHub(
-                    hub, plan(), experiment.workersMin(), process, everyModel, calibration, ModelSpool::new);
+            hub = new LoopHub(hub, plan(), experiment.workersMin(), process, everyModel, calibration, ModelSpool::new);
         }
         return everyModel ? hub : new CountingHub(hub);
     }
@@ -166,7 +165,10 @@ final class NodeBuilder {
             WorkerDisk disk = trial.host().storage().disks().apply(number);
             ServerRoom room = script == null
                     ? ServerRoom.IN_MEMORY
-                    : new ServerRoom(script.processes().memoryUse().served(), count -> new FloatFile(trial.host().storage().folder().get(), count));
+                    : new ServerRoom(
+                            script.processes().memoryUse().served(),
+                            count -> new FloatFile(
+                                    trial.host().storage().folder().get(), count));
             node = new SlicedNode(sliceSetup(), number, data, process, returning, disk, room);
         } else if (method instanceof ServerMethod server) {
             node = new WorkerNode(server, plan(), number, data, process, returning, new SharedScratch());

@@ -173,13 +173,16 @@ public final class LocalWorkers implements WorkersPort {
 
     @Override
     public CompletableFuture<Optional<String>> rescueModel() {
-        return Work.during("writing the newest common model", calls.get(() -> Optional.ofNullable(program.newestModelAlone()).map(this::write)));
+        return Work.during(
+                "writing the newest common model",
+                calls.get(() -> Optional.ofNullable(program.newestModelAlone()).map(this::write)));
     }
 
     private String write(Report.ModelFile model) {
         try {
-            ScriptModelFiles files = ScriptModelFiles.in(
-                    RunFolder.named(setup.experiment().name(), Clock.systemUTC()).path());
+            ScriptModelFiles files =
+                    ScriptModelFiles.in(RunFolder.named(setup.experiment().name(), Clock.systemUTC())
+                            .path());
             files.write(model.content());
             return "the newest common model, of round " + model.round() + ", is in " + files.path();
         } catch (IOException | RuntimeException e) {

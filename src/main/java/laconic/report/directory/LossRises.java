@@ -57,6 +57,8 @@ public final class LossRises {
         if (!sentences.isEmpty()) {
             summary.put(FIELD, sentences);
         }
-        earlierModel(directory).ifPresent(file -> summary.put("earlier_model", file.getFileName().toString()));
+        earlierModel(directory)
+                .ifPresent(
+                        file -> summary.put("earlier_model", file.getFileName().toString()));
     }
 }

@@ -133,11 +133,13 @@ final class WholeModels {
         if (it == null) {
             return CompletableFuture.completedFuture(null);
         }
-        return exportIntact(it, intact -> ScriptEvaluator.exportModel(
-                        RemoteCalls.PIECE / Float.BYTES,
-                        request -> buffers(intact.round, "export")
-                                .thenCompose(mean ->
-                                        process.askOptional(new ScriptRequest.WithBuffers(request, mean), intact.x))))
+        return exportIntact(
+                        it,
+                        intact -> ScriptEvaluator.exportModel(
+                                RemoteCalls.PIECE / Float.BYTES,
+                                request -> buffers(intact.round, "export")
+                                        .thenCompose(mean -> process.askOptional(
+                                                new ScriptRequest.WithBuffers(request, mean), intact.x))))
                 .handle((file, e) -> file == null || file.length() == 0 ? null : file);
     }
 
