@@ -9,6 +9,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import laconic.compress.coding.Chunks;
 import laconic.math.Ranges;
+import laconic.node.Plan;
 import laconic.node.Report;
 import laconic.process.Timeouts;
 import laconic.script.channel.JsonChannel;
@@ -25,8 +26,8 @@ import laconic.store.LargeModel;
 /** Moves whole models to and from a training loop: the initial one, the final one, and the file of the newest one. */
 final class WholeModels {
 
-    /** How long an export waits for a worker that is between two rounds. */
-    private static final long NEXT_ROUND_SECONDS = Timeouts.current().reply().toSeconds();
+    /** How long an export waits for a worker that is between two rounds. It may be writing a checkpoint, which takes more time. */
+    private static final long NEXT_ROUND_NANOS = Timeouts.current().reply().toNanos();
 
     /** Rounds with a deadline do not wait for a copy of the model, and may overwrite each attempt. */
     private static final int COPIES_MAX = 10;
@@ -170,7 +171,7 @@ final class WholeModels {
         return reading.thenCompose(result -> it.x.isOverwritten()
                 ? it.replaced
                         .copy()
-                        .orTimeout(NEXT_ROUND_SECONDS, TimeUnit.SECONDS)
+                        .orTimeout(NEXT_ROUND_NANOS + Plan.nanosFor(dimension), TimeUnit.NANOSECONDS)
                         .thenCompose(next -> readIntact(newest, read, attempt + 1))
                 : CompletableFuture.completedFuture(result));
     }
