@@ -374,7 +374,12 @@ public final class Trial implements NodeFactory {
                 .map(it -> it.onDisk(processes().orElseThrow().memoryUse()))
                 .orElse(0L);
         DiskPlan plan = DiskPlan.of(
-                experiment, dimension(), script().map(it -> it.description().moments()), hasLoopCheckpoints(), workers).withServers(servers);
+                        experiment,
+                        dimension(),
+                        script().map(it -> it.description().moments()),
+                        hasLoopCheckpoints(),
+                        workers)
+                .withServers(servers);
         List<String> lines = Optional.ofNullable(host.storage().folder().get())
                 .flatMap(FolderRoom::of)
                 .flatMap(state -> FolderRoom.of(Path.of(System.getProperty("java.io.tmpdir")))
@@ -382,7 +387,9 @@ public final class Trial implements NodeFactory {
                                 new DiskPlan.Folders(state, temporary, results.flatMap(FolderRoom::of), leads)))
                 .map(plan::check)
                 .orElse(List.of());
-        Stream<String> ofServers = Stream.of("memory is short here: if this machine serves the whole model, " + MemoryPlan.size(servers) + " of the server are on its disk").filter(_ -> servers > 0);
+        Stream<String> ofServers = Stream.of("memory is short here: if this machine serves the whole model, "
+                        + MemoryPlan.size(servers) + " of the server are on its disk")
+                .filter(_ -> servers > 0);
         return Stream.concat(ofServers, lines.stream()).toList();
     }
 

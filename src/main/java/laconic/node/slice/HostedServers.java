@@ -111,7 +111,8 @@ final class HostedServers {
                 .sum();
         onDisk.set(slice, inMemory + setup.slices().width(slice) > room.inMemory());
         if (onDisk.get(slice)) {
-            FloatStore store = stores.computeIfAbsent(slice, _ -> room.disk().apply(setup.slices().width(slice)));
+            FloatStore store = stores.computeIfAbsent(
+                    slice, _ -> room.disk().apply(setup.slices().width(slice)));
             long position = 0;
             for (StateVector vector : server.vectors()) {
                 vector.storeIn(store, position);
