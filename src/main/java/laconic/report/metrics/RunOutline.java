@@ -48,7 +48,7 @@ public record RunOutline(
                 trial.experiment().methodName(),
                 trial.n(),
                 mixing != null,
-                (long) trial.dimension() * trial.experiment().wire().bits(),
+                trial.dimension() * trial.experiment().wire().bits(),
                 mixing == null ? List.of() : mixing.edges().limit(EDGES_MAX).toList(),
                 messages,
                 mixing == null || trial.n() > SPECTRUM_N_MAX
