@@ -15,6 +15,10 @@ SAMPLE = 4096
 """The size of the sample that shows changes through `.data`, which a tensor's version misses."""
 
 CHUNK = 1 << 22
+
+HOST_CHUNK = 1 << 16
+"""On the host a chunk stays in the cache. The allocator would also keep a larger one's memory, behind each result."""
+
 INTEGERS = {1: torch.uint8, 2: torch.int16, 4: torch.int32, 8: torch.int64, 16: torch.int64}
 
 
@@ -134,12 +138,11 @@ def checksum(tensor: torch.Tensor, offset: int = 0) -> torch.Tensor:
     With their offsets, the sums of parts add up to that of the whole.
     """
     flat = tensor.detach().resolve_conj().reshape(-1)
-    words = (
-        chunk.clone(memory_format=torch.contiguous_format).view(INTEGERS[flat.element_size()])
-        for chunk in torch.split(flat, CHUNK)
-    )
-    sums = [
-        torch.arange(at, at + len(each), device=each.device).mul_(each).sum()
-        for at, each in zip(count(offset + 1, CHUNK), words)
-    ]
-    return sums[0] if len(sums) == 1 else torch.stack(sums).sum()
+    length = HOST_CHUNK if _device.is_on_host(flat) else CHUNK
+    total = None
+    for at, chunk in zip(count(offset + 1, length), torch.split(flat, length)):
+        words = chunk.clone(memory_format=torch.contiguous_format).view(INTEGERS[flat.element_size()])
+        part = torch.arange(at, at + len(words), device=words.device).mul_(words).sum()
+        total = part if total is None else total.add_(part)
+    assert total is not None, "even an empty tensor has one chunk"
+    return total
