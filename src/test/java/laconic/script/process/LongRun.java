@@ -140,7 +140,7 @@ final class LongRun {
 
     private static List<ModelLayer> layers() {
         List<ModelLayer> layers = new ArrayList<>();
-        int offset = 0;
+        long offset = 0;
         for (int block = 0; block < BLOCKS; block++) {
             for (int[] shape : new int[][] {{900, 768}, {1, 768}, {300, 1001}, {100, 700}, {5000, 3}}) {
                 layers.add(new ModelLayer("layer " + layers.size(), offset, shape[0], shape[1]));
