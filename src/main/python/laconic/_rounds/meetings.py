@@ -148,7 +148,8 @@ class Meetings:
     def _exchange(self, work: _work.Work) -> None:
         self._rounds.exchange_now()
         if self._rounds.owed:
-            work.add(max(0, work.total - self._rounds.owed - work.done))
+            work.total = work.done + 1 + self._rounds.owed  # New settings may need far fewer rounds.
+            work.add(1)
 
     def publish(self, round: int) -> None:
         """Publishes whether this worker waits at a meeting. round: the next round that it reports."""
