@@ -22,7 +22,7 @@ public final class ModelSpool implements Chunks.Spool {
     private final Folders folders;
     private final Supplier<Chunks.Spool> others;
 
-    /** Null unless the bytes are not of a large model. */
+    /** Holds the bytes of a small model; null for a large one. */
     private Chunks.Spool other;
 
     private Manifest manifest;
