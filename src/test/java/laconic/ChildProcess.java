@@ -62,8 +62,10 @@ public record ChildProcess(int code, String stdout) {
     /** The options for a JVM that lives for seconds. */
     public static List<String> quickStart() {
         List<String> options = new ArrayList<>(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xms64m"));
-        options.addAll(List.of(
-                "--sun-misc-unsafe-memory-access=allow", "--enable-native-access=ALL-UNNAMED")); // as the launcher does
+        options.addAll(List.of( // as the launcher does
+                "--add-exports=java.base/jdk.internal.module=ALL-UNNAMED",
+                "--sun-misc-unsafe-memory-access=allow",
+                "--enable-native-access=ALL-UNNAMED"));
         if (ManagementFactory.getRuntimeMXBean().getInputArguments().contains(LARGE_PAGES)) {
             options.add(LARGE_PAGES);
         }
