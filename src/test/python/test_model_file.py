@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import errno
 import json
 import weakref
 from textwrap import dedent
@@ -229,3 +230,14 @@ def test_unsupported_entries_are_left_out_with_a_warning(tmp_path):
     loaded = safetensors.load_file(file)
     nn.Sequential(Odd(), net()).load_state_dict(loaded, strict=False)
     assert arrays["0.scale"].dtype == np.uint8 and loaded["0.scale"].float().tolist() == [0.5, -1.5]
+
+
+def test_an_error_of_the_disk_behind_the_writer_leaves_no_file(tmp_path, monkeypatch):
+    def fail(_):
+        raise OSError(errno.EIO, "Input/output error")
+
+    monkeypatch.setattr(tensorfile, "BLOCK_BYTES", 16)
+    monkeypatch.setattr(tensorfile.os, "fsync", fail)
+    with pytest.raises(OSError, match="Input/output error"):
+        tensorfile.write(str(tmp_path / "model.safetensors"), {"a": np.ones(100), "b": np.ones(100)}, {})
+    assert list(tmp_path.iterdir()) == []

@@ -8,9 +8,10 @@ from __future__ import annotations
 import json
 import math
 import os
+import threading
 import zlib
 from collections.abc import Iterable, Iterator, Mapping
-from contextlib import ExitStack, contextmanager, suppress
+from contextlib import ExitStack, closing, contextmanager, suppress
 from pathlib import Path
 from typing import Any, BinaryIO, Protocol
 
@@ -58,8 +59,8 @@ Tensors = Mapping[str, np.ndarray | Source]
 def write(path: str, tensors: Tensors, types: Mapping[str, str], metadata: Mapping[str, str] | None = None) -> str:
     """Writes one file, or shards and then their index. Returns the path of that file or index.
 
-    Each file appears atomically. Shards need a new name, because the call removes no earlier ones. It does not wait for
-    the disk: the JVM does that for the files that stay.
+    Each file appears atomically. Shards need a new name, because the call removes no earlier ones. The last bytes may
+    not be on the disk yet: the JVM waits for that if the file stays.
 
     types: by tensor name, the format's name of a type that NumPy lacks, such as BF16. Such tensors are passed as
         integers. For F4 each integer is a pair of numbers.
@@ -116,9 +117,9 @@ def _write_file(
     text = json.dumps(header).encode()
     text += b" " * (-len(text) % 8)
     head = len(text).to_bytes(8, "little") + text
-    with _replacing(path) as file:
+    with _replacing(path) as file, closing(_Flusher(file)) as flusher:
         file.write(head)
-        crc, flushed = zlib.crc32(head), 0
+        crc = zlib.crc32(head)
         for _, tensor in ordered:
             for block in [tensor] if isinstance(tensor, (np.ndarray, np.generic)) else tensor.blocks():
                 values = np.ascontiguousarray(block).data
@@ -126,17 +127,44 @@ def _write_file(
                 crc = zlib.crc32(values, crc)
                 work.add(values.nbytes)
                 del block, values  # before the next block is copied from its device
-                if file.tell() - flushed >= BLOCK_BYTES:
-                    _begin_flush(file)
-                    flushed = file.tell()
+                flusher.on_block()
         file.seek(head.index(_checksum(0)))
         file.write(_checksum(crc))
 
 
-def _begin_flush(file: BinaryIO) -> None:
-    """Linux then writes the bytes out while the next blocks are made, and keeps no large file in its cache."""
-    if hasattr(os, "posix_fadvise"):
-        os.posix_fadvise(file.fileno(), 0, 0, os.POSIX_FADV_DONTNEED)
+class _Flusher:
+    """Passes a large file on to the disk while the next blocks are made. Linux then keeps little of it in its cache."""
+
+    def __init__(self, file: BinaryIO) -> None:
+        self._file = file
+        self._passed = 0
+        self._thread: threading.Thread | None = None
+        self._error: OSError | None = None
+
+    def on_block(self) -> None:
+        if self._file.tell() - self._passed < BLOCK_BYTES:
+            return
+        self._passed = self._file.tell()
+        if hasattr(os, "posix_fadvise"):
+            os.posix_fadvise(self._file.fileno(), 0, 0, os.POSIX_FADV_DONTNEED)
+        if self._thread is None or not self._thread.is_alive():
+            thread = threading.Thread(target=self._sync, name="laconic-flush")
+            with suppress(RuntimeError):  # Python is exiting, and starts no more threads.
+                thread.start()
+                self._thread = thread
+
+    def _sync(self) -> None:
+        try:
+            os.fsync(self._file.fileno())
+        except OSError as error:
+            self._error = error
+
+    def close(self) -> None:
+        """Raises the disk's error, because the system reports that only once."""
+        if self._thread is not None:
+            self._thread.join()
+        if self._error is not None:
+            raise self._error
 
 
 @contextmanager

@@ -46,6 +46,9 @@ final class RecordFile implements Closeable {
 
     private static final int LARGE_PART_BYTES = 1 << 17;
 
+    /** After so many bytes of one record, the file leaves the {@link PageCache}. */
+    private static final int CACHED_BYTES = 32 << 20;
+
     private final Path path;
     private final FileChannel channel;
     private int format = SavedState.FORMAT;
@@ -130,9 +133,15 @@ final class RecordFile implements Closeable {
         long length = record.length() + 2L * Integer.BYTES * record.parts().size();
         write(crc, buffer(Long.BYTES).putLong(length).array());
         try (Work work = Work.begin("writing the checkpoint", Work.Kind.ASIDE, length)) {
+            long cached = 0;
             for (byte[] part : record.parts()) {
                 write(crc, buffer(Integer.BYTES).putInt(part.length).array(), part);
                 work.add(part.length);
+                cached += part.length;
+                if (cached >= CACHED_BYTES) {
+                    PageCache.release(path);
+                    cached = 0;
+                }
             }
         }
         flush();

@@ -13,7 +13,9 @@ import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import laconic.compress.coding.Chunks;
 import laconic.compress.coding.SavedState;
@@ -44,6 +46,17 @@ class CheckpointFilesTest {
 
     private long read(int worker) throws Exception {
         return new StateReader(new CheckpointFiles(folder, worker).read()).number();
+    }
+
+    @Test
+    void aCheckpointThatLeavesTheCacheIsReadWhole() throws Exception {
+        byte[] part = new byte[1 << 20];
+        new Random(1).nextBytes(part);
+        CheckpointFiles files = new CheckpointFiles(folder, 0);
+
+        files.write(new SavedState(Collections.nCopies(70, part)));
+
+        assertThat(files.read().parts()).hasSize(70).allMatch(each -> Arrays.equals(each, part));
     }
 
     @Test

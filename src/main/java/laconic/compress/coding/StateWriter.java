@@ -23,6 +23,8 @@ public final class StateWriter {
     /** Numbers in a part that is borrowed. */
     private static final int BORROWED_NUMBERS = 1 << 17;
 
+    private static final ThreadLocal<float[]> NUMBERS = ThreadLocal.withInitial(() -> new float[BORROWED_NUMBERS]);
+
     /** An array of at least this many bytes becomes a part of its own, and is not copied. */
     private static final int LARGE = 1 << 15;
 
@@ -134,9 +136,9 @@ public final class StateWriter {
             int count = Math.min(BORROWED_NUMBERS, value.length() - from);
             Chunks.Chunk lazy = new Chunks.Chunk(Float.BYTES * count, () -> {
                 ByteBuffer bytes = ByteBuffer.allocate(Float.BYTES * count).order(ByteOrder.LITTLE_ENDIAN);
-                float[] numbers = new float[count];
+                float[] numbers = NUMBERS.get();
                 value.read(from, count, numbers, 0);
-                bytes.asFloatBuffer().put(numbers);
+                bytes.asFloatBuffer().put(numbers, 0, count);
                 return bytes.array();
             });
             blob(borrows ? lazy : Chunks.Chunk.of(lazy.bytes()));
