@@ -55,6 +55,11 @@ public final class PassThreads {
         }
     }
 
+    /** Gives all passes of some work all cores. That suits work for which the script waits. */
+    public static <T, E extends Throwable> T usingAll(ScopedValue.CallableOp<T, E> work) throws E {
+        return using(countFor(Runtime.getRuntime().availableProcessors(), 0), work);
+    }
+
     private static PassThreads current() {
         return CHOSEN.orElse(OF_MACHINE);
     }

@@ -3,6 +3,7 @@ package laconic.script.process;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.util.Map;
+import laconic.math.PassThreads;
 import laconic.script.channel.JsonChannel;
 import laconic.script.channel.ProcessGoneException;
 import laconic.script.vector.Parameters;
@@ -87,7 +88,7 @@ sealed interface VectorTransfer {
         @Override
         public StoredVector start(ChannelSession session, StoredVector into) throws ProcessGoneException {
             start = into;
-            session.ask(Map.of("do", "start"), JsonChannel.NO_BYTES);
+            PassThreads.usingAll(() -> session.ask(Map.of("do", "start"), JsonChannel.NO_BYTES));
             start = null;
             return into;
         }
