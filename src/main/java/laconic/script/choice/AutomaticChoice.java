@@ -28,8 +28,11 @@ public record AutomaticChoice(int steps, int fragments, int bits, boolean overla
     /** The entries of each slice in the smallest messages, whose transfer time is negligible even on the slowest link. */
     private static final int SMALLEST_ENTRIES = 1024;
 
-    /** A fragment takes memory. A round of several steps has more entries of a slice only if that divides the lateness by {@link #LARGE_GAIN}. */
-    private static final int LARGE_ENTRIES = 40_000_000;
+    /**
+     * A fragment takes memory, and the messages of a large one outlive Java's young generation. So in a round of several steps, each of these
+     * sizes that a slice's fragment exceeds must divide the lateness by {@link #LARGE_GAIN}.
+     */
+    private static final List<Integer> LARGE_ENTRIES = List.of(17_000_000, 40_000_000);
 
     private static final double LARGE_GAIN = 1.3;
 
@@ -68,7 +71,7 @@ public record AutomaticChoice(int steps, int fragments, int bits, boolean overla
             for (boolean overlaps : fragments > 1 && costs.parts() > 0 ? List.of(false, true) : List.of(false)) {
                 AutomaticChoice each = costs.planned(new AutomaticChoice(1, fragments, 1, overlaps));
                 double lateness = each.lateness(costs)
-                        * (each.isLarge(costs, sliceLength) ? LARGE_GAIN : 1)
+                        * each.neededGain(costs, sliceLength)
                         * (keepsOverlap && !overlaps ? 2 : 1);
                 if (lateness < least && (!overlaps || costs.isPaced(each))) {
                     best = each;
@@ -79,8 +82,11 @@ public record AutomaticChoice(int steps, int fragments, int bits, boolean overla
         return best;
     }
 
-    private boolean isLarge(RoundCosts costs, long sliceLength) {
-        return sliceLength / fragments > LARGE_ENTRIES && costs.expectedSteps(this) >= 2 * costs.leastSteps(1);
+    private double neededGain(RoundCosts costs, long sliceLength) {
+        long exceeded = LARGE_ENTRIES.stream()
+                .filter(entries -> sliceLength / fragments > entries)
+                .count();
+        return costs.expectedSteps(this) >= 2 * costs.leastSteps(1) ? Math.pow(LARGE_GAIN, exceeded) : 1;
     }
 
     AutomaticChoice withSteps(int count) {

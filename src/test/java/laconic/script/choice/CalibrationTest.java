@@ -391,9 +391,11 @@ class CalibrationTest {
     void aLargeModelHasLargeFragmentsOnlyIfTheyGainMuch() {
         RoundCosts shortSteps = new RoundCosts(0.25, 0, 0.25, 5, 0, 0);
         RoundCosts longSteps = new RoundCosts(10, 0, 0.25, 5, 0, 0);
+        RoundCosts slowLink = new RoundCosts(0.25, 0, 0.25, 15, 0, 0);
 
         assertThat(AutomaticChoice.of(shortSteps, 20_000_000, 32).fragments()).isLessThan(12);
         assertThat(AutomaticChoice.of(shortSteps, 480_000_000, 32).fragments()).isGreaterThanOrEqualTo(12);
+        assertThat(AutomaticChoice.of(slowLink, 480_000_000, 32).fragments()).isGreaterThanOrEqualTo(480 / 17);
         assertThat(AutomaticChoice.of(longSteps, 480_000_000, 32).fragments()).isEqualTo(1);
     }
 
