@@ -10,7 +10,7 @@ from typing import Any
 project = html_title = "Laconic"
 root_doc = "README"
 extensions = ["myst_parser"]
-exclude_patterns = ["site", "**/target"]
+exclude_patterns = ["**/target"]
 myst_heading_anchors = 4
 smartquotes = False
 highlight_language = "text"
@@ -24,6 +24,16 @@ html_show_copyright = False
 html_use_index = False
 
 PAGE_LINK = re.compile(r"\]\(([\w/-]+)\.md\)")
+CHANGELOG_LINK = re.compile(r"\]\((\.\./)+CHANGELOG\.md")
+CHANGELOG_PAGE = "site/changelog"
+
+
+def add_changelog(app: Any, name: str, source: list[str]) -> None:
+    """Sphinx reads only the folder docs, so a page there takes the text of CHANGELOG.md and the links to that file."""
+    if name == CHANGELOG_PAGE:
+        source[0] = Path(app.srcdir).with_name("CHANGELOG.md").read_text("utf-8").replace("](docs/", "](../")
+    else:
+        source[0] = CHANGELOG_LINK.sub(f"]({'../' * name.count('/')}{CHANGELOG_PAGE}.md", source[0])
 
 
 def add_contents(_: Any, name: str, source: list[str]) -> None:
@@ -43,5 +53,6 @@ def setup(app: Any) -> None:
     from pygments.lexers.special import TextLexer
 
     app.add_lexer("hocon", TextLexer)
+    app.connect("source-read", add_changelog)
     app.connect("source-read", add_contents)
     app.connect("build-finished", add_index)

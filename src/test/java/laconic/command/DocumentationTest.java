@@ -82,7 +82,7 @@ class DocumentationTest {
         }
     }
 
-    /** This covers the commands in sentences and tables, too. The page on upgrades also names what releases have removed. */
+    /** This covers the commands in sentences and tables, too. The changelog also names what releases have removed. */
     @ParameterizedTest
     @MethodSource("pages")
     void pathsOfTheProjectExist(Page page) throws IOException {

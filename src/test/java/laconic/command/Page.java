@@ -8,7 +8,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Parses the README or a page in docs/ into the commands and files that it shows. */
+/** Parses the README, the changelog or a page in docs/ into the commands and files that it shows. */
 record Page(Path path) {
 
     private static final Pattern COMMANDS = Pattern.compile("(?ms)^ *```sh\n(.*?)^ *```");
@@ -25,7 +25,7 @@ record Page(Path path) {
     static List<Page> all() throws IOException {
         try (Stream<Path> below = Files.walk(Path.of("docs"))) {
             return Stream.concat(
-                            Stream.of(Path.of("README.md")),
+                            Stream.of(Path.of("README.md"), Path.of("CHANGELOG.md")),
                             below.filter(each -> each.toString().endsWith(".md"))
                                     .sorted())
                     .map(Page::new)
