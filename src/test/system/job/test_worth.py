@@ -1,4 +1,4 @@
-"""Tests the arithmetic behind the README's first figure."""
+"""Tests the arithmetic behind the README's figure on what machines are worth."""
 
 import pytest
 from worth.curves import Point, worth
