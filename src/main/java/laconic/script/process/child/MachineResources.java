@@ -99,10 +99,13 @@ public final class MachineResources {
     /**
      * Takes the place of {@link #keepHeapSmall} if rounds leave almost no garbage. G1 would either search such a heap all the time, or let
      * garbage grow by a share of the model. A rare full collection is cheaper, because it moves no large array.
+     *
+     * <p>The heap gets its free part only when the model has arrived. New objects lie at the heap's end, so each earlier end beyond the
+     * model would keep their pages.
      */
     public static void keepHeapSteady() {
         freePercentMax = 0;
-        keepFree(FREE_PERCENT_STEADY, FREE_PERCENT_STEADY + 1);
+        keepFree(FREE_PERCENT_MIN, FREE_PERCENT_STEADY + 1);
         if (!IS_STEADY.getAndSet(true)) {
             ManagementFactory.getMemoryPoolMXBeans().stream()
                     .filter(pool -> pool.getName().equals("G1 Old Gen"))
@@ -117,7 +120,12 @@ public final class MachineResources {
                     if (hasGrown) {
                         System.gc();
                     }
-                    collectIfGrown(old, Math.min(old.getUsage().getUsed(), hasGrown ? Long.MAX_VALUE : liveBytes));
+                    long live = Math.min(old.getUsage().getUsed(), hasGrown ? Long.MAX_VALUE : liveBytes);
+                    if (freePercentMax == 0) {
+                        boolean awaitsModel = live == 0 || live > liveBytes + GARBAGE_BYTES;
+                        keepFree(awaitsModel ? FREE_PERCENT_MIN : FREE_PERCENT_STEADY, FREE_PERCENT_STEADY + 1);
+                    }
+                    collectIfGrown(old, live);
                 });
     }
 
