@@ -8,14 +8,13 @@ import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import javax.crypto.Cipher;
+import javax.crypto.KDF;
 import javax.crypto.spec.GCMParameterSpec;
+import javax.crypto.spec.HKDFParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 import laconic.compress.coding.DecodeException;
 import laconic.network.ClusterException;
 import laconic.network.socket.HostPort;
-import org.bouncycastle.crypto.digests.SHA256Digest;
-import org.bouncycastle.crypto.generators.HKDFBytesGenerator;
-import org.bouncycastle.crypto.params.HKDFParameters;
 
 /**
  * An invitation that is made before its run: a secret, and the addresses of the machines that may lead. All keys follow from the secret and
@@ -27,6 +26,7 @@ public final class SharedInvitation {
     private static final int SECRET_CHARACTERS_MIN = 32;
 
     private static final int ADDRESSES_MAX = 9;
+    private static final int KEY_BYTES = 32;
     private static final int NONCE_BYTES = 12;
     private static final int TAG_BITS = 128;
 
@@ -68,14 +68,17 @@ public final class SharedInvitation {
         }
     }
 
-    /** HKDF of RFC 5869. */
+    /** HKDF of RFC 5869, without a salt. */
     private static byte[] derived(String secret, String run, String purpose) {
-        HKDFBytesGenerator generator = new HKDFBytesGenerator(new SHA256Digest());
         byte[] label = ("laconic " + purpose + " " + run).getBytes(StandardCharsets.UTF_8);
-        generator.init(new HKDFParameters(secret.getBytes(StandardCharsets.UTF_8), null, label));
-        byte[] key = new byte[32];
-        generator.generateBytes(key, 0, key.length);
-        return key;
+        HKDFParameterSpec derivation = HKDFParameterSpec.ofExtract()
+                .addIKM(secret.getBytes(StandardCharsets.UTF_8))
+                .thenExpand(label, KEY_BYTES);
+        try {
+            return KDF.getInstance("HKDF-SHA256").deriveData(derivation);
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("this Java has no HKDF-SHA256", e);
+        }
     }
 
     public static String newSecret() {

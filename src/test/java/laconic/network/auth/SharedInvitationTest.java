@@ -26,6 +26,16 @@ class SharedInvitationTest {
         assertThat(token.hasElection()).isTrue();
     }
 
+    /** 88ec26c3 has sealed these bytes. Its secret is longer than a block of SHA-256, and is not ASCII. */
+    @Test
+    void aStateThatAnEarlierReleaseHasSealedOpens() throws Exception {
+        SharedInvitation invitation =
+                new SharedInvitation(LEADERS, "ü" + "0123456789abcdef".repeat(5), "zweiter Läufer");
+        byte[] sealed = HexFormat.of().parseHex("26b6db68954ca1108f80ff9ab92e89671dfbcfb2a3bb1d2b3361595d5ae04c");
+
+        assertThat(invitation.unseal(sealed)).containsExactly(1, 2, 3);
+    }
+
     @Test
     void onlyItsRunOpensASealedState() throws Exception {
         byte[] sealed = new SharedInvitation(LEADERS, SECRET, "").seal(new byte[] {1, 2, 3});
