@@ -37,11 +37,8 @@ import org.slf4j.LoggerFactory;
 record CheckpointFiles(Path folder, int worker) implements WorkerDisk {
 
     /** One thread for all, because a worker's next node may begin while the last one's write goes on. */
-    static final Executor WRITER = Executors.newSingleThreadExecutor(task -> {
-        Thread thread = new Thread(task, "laconic-checkpoint-writer");
-        thread.setDaemon(true);
-        return thread;
-    });
+    static final Executor WRITER = Executors.newSingleThreadExecutor(
+            Thread.ofPlatform().name("laconic-checkpoint-writer").daemon().factory());
 
     private static final Logger LOG = LoggerFactory.getLogger("laconic.store");
 

@@ -26,7 +26,7 @@ final class Npy {
     private static final Map<String, ToDoubleFunction<ByteBuffer>> NUMBERS = Map.ofEntries(
             Map.entry("f8", ByteBuffer::getDouble),
             Map.entry("f4", ByteBuffer::getFloat),
-            Map.entry("f2", bytes -> half(bytes.getShort())),
+            Map.entry("f2", bytes -> Float.float16ToFloat(bytes.getShort())),
             Map.entry("i8", ByteBuffer::getLong),
             Map.entry("i4", ByteBuffer::getInt),
             Map.entry("i2", ByteBuffer::getShort),
@@ -223,16 +223,6 @@ final class Npy {
 
     private DataException tooShort() {
         return new DataException(zip.getName() + ": array " + name() + " is shorter than it says");
-    }
-
-    /** IEEE 754's number of 16 bits: a sign, 5 bits of exponent, 10 of fraction. */
-    private static double half(short bits) {
-        int exponent = bits >> 10 & 0x1f;
-        int fraction = bits & 0x3ff;
-        double magnitude = exponent == 0x1f
-                ? fraction == 0 ? Double.POSITIVE_INFINITY : Double.NaN
-                : exponent == 0 ? Math.scalb(fraction, -24) : Math.scalb(0x400 + fraction, exponent - 25);
-        return bits < 0 ? -magnitude : magnitude;
     }
 
     /** A long without a sign; its last bit, which halving would lose, still decides how the number is rounded. */

@@ -129,7 +129,7 @@ public final class PortProbe {
 
     private static String reason(SSLException e, String host) {
         String message = String.valueOf(e.getMessage());
-        int alert = message.indexOf(ALERT); // newer JDKs put the alert's name first
+        int alert = message.indexOf(ALERT); // The JDK puts the alert's name first.
         if (alert >= 0) {
             return "it refuses this process's certificate (" + message.substring(alert + ALERT.length())
                     + "), which may be of another authority or no longer valid";

@@ -23,7 +23,8 @@ final class RunLabels {
         List<List<String>> paths = all.stream()
                 .flatMap(each -> each.keySet().stream())
                 .distinct()
-                .sorted(Comparator.comparing((List<String> path) -> !last(path).equals(TYPE))
+                .sorted(Comparator.comparing(
+                                (List<String> path) -> !path.getLast().equals(TYPE))
                         .thenComparing(List::size)
                         .thenComparing(path -> String.join(".", path)))
                 .toList();
@@ -40,16 +41,12 @@ final class RunLabels {
                                     .equals(String.valueOf(all.get(j).get(path)));
                 }
                 if (distinguishes && value != null) {
-                    String text = last(path).equals(TYPE) ? value : last(path) + " " + value;
+                    String text = path.getLast().equals(TYPE) ? value : path.getLast() + " " + value;
                     names.set(i, before.get(i).isEmpty() ? text : before.get(i) + ", " + text);
                 }
             }
         }
         return names;
-    }
-
-    private static String last(List<String> path) {
-        return path.getLast();
     }
 
     /** Flattens sections into single values by path. */
