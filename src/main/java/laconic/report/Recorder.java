@@ -221,48 +221,52 @@ public final class Recorder implements Consumer<Report> {
             if (participation != null) {
                 participation.append(report);
             }
-            if (report instanceof Report.Evaluated evaluated) {
-                if (evaluated.row().round() <= rounds.lastRound()) {
-                    return; // a restarted server resends rows that may have been lost
-                }
-                models.keep(evaluated.row()); // first, because a row implies that its model exists
-                last = evaluated.row();
-                rounds.append(last);
-                if (!trial.experiment().hasLoop()) {
-                    steps.take(last);
-                }
-                if (events != null) {
-                    events.append(last);
-                }
-            } else if (report instanceof Report.ModelFile model) {
-                models.take(model);
-            } else if (report instanceof Report.Incident incident) {
-                incidents.take(incident);
-            } else if (report instanceof Report.Script told && told.event() instanceof Logged.Lines numbers) {
-                List<Logged.Line> news = logged.add(numbers.lines());
-                if (events != null) {
-                    events.append(news);
-                }
-            } else if (report instanceof Report.Script printed) {
-                script.take(printed);
-                List<IncidentMark> ofFault = IncidentMark.of(printed.event());
-                for (IncidentMark each : ofFault) {
-                    incidents.markFault(each);
-                }
-                if (printed.event() instanceof RunEvent.Vanished vanished) {
-                    incidents.markVanished(vanished.worker(), printed.round());
-                } else if (printed.event() instanceof RunEvent.News news && !workers.isReplay()) {
-                    if (!repeatsOtherWorker(printed)) {
-                        log.add(names().in(news));
-                    }
-                } else if (printed.event() instanceof LoopProgress progress && !workers.isReplay()) {
-                    steps.take(progress);
-                }
-            } else if (report instanceof Report.Finished end) {
-                finished = end.named(names());
+            switch (report) {
+                case Report.Evaluated(Row row) -> recordRow(row);
+                case Report.ModelFile model -> models.take(model);
+                case Report.Incident incident -> incidents.take(incident);
+                case Report.Script told -> recordEvent(told);
+                case Report.Finished end -> finished = end.named(names());
+                case Report.RoundClosed _, Report.Checkpointed _ -> {}
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
+        }
+    }
+
+    private void recordRow(Row row) throws IOException {
+        if (row.round() <= rounds.lastRound()) {
+            return; // a restarted server resends rows that may have been lost
+        }
+        models.keep(row); // first, because a row implies that its model exists
+        last = row;
+        rounds.append(row);
+        if (!trial.experiment().hasLoop()) {
+            steps.take(row);
+        }
+        if (events != null) {
+            events.append(row);
+        }
+    }
+
+    private void recordEvent(Report.Script told) throws IOException {
+        if (told.event() instanceof Logged.Lines numbers) {
+            List<Logged.Line> news = logged.add(numbers.lines());
+            if (events != null) {
+                events.append(news);
+            }
+            return;
+        }
+        script.take(told);
+        for (IncidentMark each : IncidentMark.of(told.event())) {
+            incidents.markFault(each);
+        }
+        if (told.event() instanceof RunEvent.Vanished(int worker)) {
+            incidents.markVanished(worker, told.round());
+        } else if (told.event() instanceof RunEvent.News news && !workers.isReplay() && !repeatsOtherWorker(told)) {
+            log.add(names().in(news));
+        } else if (told.event() instanceof LoopProgress progress && !workers.isReplay()) {
+            steps.take(progress);
         }
     }
 

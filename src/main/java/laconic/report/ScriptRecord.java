@@ -18,7 +18,10 @@ import java.util.stream.Stream;
 import laconic.compat.StoredText;
 import laconic.experiment.trial.Trial;
 import laconic.node.Report;
+import laconic.node.event.Fault;
+import laconic.node.event.Gpus;
 import laconic.node.event.Limit;
+import laconic.node.event.Logged;
 import laconic.node.event.LoopProgress;
 import laconic.node.event.RunEvent;
 import laconic.node.event.SiteTable;
@@ -101,45 +104,38 @@ final class ScriptRecord {
     void take(Report.Script report) throws IOException {
         RunEvent event = report.event();
         WorkerNames names = names();
-        if (event instanceof Validation validation) {
-            validations.add(report.worker(), validation);
-        } else if (event instanceof SiteTable table) {
-            sites = SiteSummary.of(table);
-        } else if (event instanceof Tally ofAll) {
-            tally = ofAll;
-        } else if (event instanceof RunEvent.Untrained counted) {
-            untrained = counted;
-        } else if (event instanceof RunEvent.Lacking found) {
-            lacking = lacking.and(found);
-        } else if (event instanceof RunEvent.Skipped skipped) {
-            skips.add(skipped);
-        } else if (event instanceof RunEvent.Output && !trial.runsScripts()) { // Else the scripts write these files.
-            output.append(report.worker(), event.text());
-        } else if (event instanceof RunEvent.Bar) {
-            output.setBar(report.worker(), event.text());
-        } else if (event instanceof RunEvent.Refused) {
-            refusal = names.in(event);
-        } else if (event instanceof Limit now) {
-            limit = new Limit(now.cause(), names.in(now));
-        } else if (event instanceof RunEvent.LossRise) {
-            LossRises.append(directory, names.in(event));
-        } else if (event instanceof RunEvent.PaceSetter) {
-            pace = names.in(event);
-        } else if (event instanceof RunEvent.Understood && understood == null) {
-            understood = event.text();
-        } else if (event instanceof RunEvent.LostState) {
-            add(new RunEvent.LostState(names.in(event).replaceAll("\\R", " ")));
-        } else if (event instanceof RunEvent.Warning && warnings.size() < WARNINGS_MAX) {
-            add(new RunEvent.Warning(names.in(event).replaceAll("\\R", " ")));
-        } else if (event instanceof RunEvent.Trouble setback && !(event instanceof RunEvent.Warning)) {
-            add(setback);
-        } else if (event instanceof RunEvent.Chosen chosen) {
-            Path file = directory.resolve(RunDirectory.EXPERIMENT);
-            AtomicFile.write(file, ExperimentFile.parse(Files.readString(file)).textWith(chosen));
-        } else if (event instanceof LoopProgress progress) {
-            progressTable.add(progress);
-        } else if (event instanceof RunEvent.Exit exit && exitCode == 0) {
-            exitCode = exit.code();
+        switch (event) {
+            case Validation validation -> validations.add(report.worker(), validation);
+            case SiteTable table -> sites = SiteSummary.of(table);
+            case Tally ofAll -> tally = ofAll;
+            case RunEvent.Untrained counted -> untrained = counted;
+            case RunEvent.Lacking found -> lacking = lacking.and(found);
+            case RunEvent.Skipped skipped -> skips.add(skipped);
+            case RunEvent.Output(String text) when !trial.runsScripts() -> output.append(report.worker(), text);
+            case RunEvent.Output _ -> {} // The scripts write these files.
+            case RunEvent.Bar(String text) -> output.setBar(report.worker(), text);
+            case RunEvent.Refused _ -> refusal = names.in(event);
+            case Limit now -> limit = new Limit(now.cause(), names.in(now));
+            case RunEvent.LossRise _ -> LossRises.append(directory, names.in(event));
+            case RunEvent.PaceSetter _ -> pace = names.in(event);
+            case RunEvent.Understood(String text) -> understood = understood == null ? text : understood;
+            case RunEvent.LostState _ ->
+                add(new RunEvent.LostState(names.in(event).replaceAll("\\R", " ")));
+            case RunEvent.Warning _ when warnings.size() >= WARNINGS_MAX -> {}
+            case RunEvent.Warning _ -> add(new RunEvent.Warning(names.in(event).replaceAll("\\R", " ")));
+            case RunEvent.Trouble setback -> add(setback);
+            case RunEvent.Chosen chosen -> {
+                Path file = directory.resolve(RunDirectory.EXPERIMENT);
+                AtomicFile.write(
+                        file, ExperimentFile.parse(Files.readString(file)).textWith(chosen));
+            }
+            case LoopProgress progress -> progressTable.add(progress);
+            case RunEvent.Exit exit -> exitCode = exitCode == 0 ? exit.code() : exitCode;
+            // The recorder's other parts take these events.
+            case RunEvent.News _, RunEvent.Vanished _, RunEvent.Replay _ -> {}
+            case Logged.Lines _, WorkerNames _, Fault.FirstStep _ -> {}
+            // Only the progress line, the live page and the metrics show these events.
+            case RunEvent.Accident _, RunEvent.LossAlarm _, RunEvent.Awaited _, RunEvent.Evaluates _, Gpus _ -> {}
         }
     }
 

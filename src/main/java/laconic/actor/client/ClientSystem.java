@@ -189,14 +189,11 @@ public final class ClientSystem implements AutoCloseable {
 
     /** Always throws: unchecked exceptions unchanged, and all others as a {@link ClusterException}. */
     static ClusterException asThrown(Throwable e) throws ClusterException {
-        if (e instanceof Error error) {
-            throw error;
+        switch (e) {
+            case Error error -> throw error;
+            case RuntimeException unchecked -> throw unchecked;
+            case ClusterException known -> throw known;
+            default -> throw new ClusterException(ClusterException.NOT_FINISHED, e.toString(), e);
         }
-        if (e instanceof RuntimeException unchecked) {
-            throw unchecked;
-        }
-        throw e instanceof ClusterException known
-                ? known
-                : new ClusterException(ClusterException.NOT_FINISHED, e.toString(), e);
     }
 }

@@ -95,13 +95,12 @@ public final class EmbeddedRun {
                 snapshots.storeFinal();
             }
         } catch (ExecutionException e) {
-            if (e.getCause() instanceof IOException disk) {
-                throw disk;
+            switch (e.getCause()) {
+                case IOException disk -> throw disk;
+                case Error error -> throw error;
+                case RuntimeException unchecked -> throw unchecked;
+                case null, default -> throw new IllegalStateException(e.getCause());
             }
-            if (e.getCause() instanceof Error error) {
-                throw error;
-            }
-            throw e.getCause() instanceof RuntimeException it ? it : new IllegalStateException(e.getCause());
         } finally {
             system.terminate();
             system.getWhenTerminated().toCompletableFuture().join();

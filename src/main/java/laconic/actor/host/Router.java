@@ -110,19 +110,21 @@ public final class Router {
      */
     FrameCodec.Envelope receive(TransportMessage message) throws DecodeException {
         meter.received(message.size());
-        CompositeBuffer frame = null;
-        if (message instanceof TransportMessage.Direct direct) {
-            direct.taken().run();
-            frame = direct.frame();
-        } else if (transports.endpoint() != null) { // Akka does not prove who has sent a message.
-            return null;
-        } else if (message instanceof TransportMessage.Frame small) {
-            frame = CompositeBuffer.of(small.bytes());
-        } else if (message instanceof TransportMessage.Piece piece && isRemote(piece.from())) {
-            frame = remote[piece.from()].onPiece(piece);
-        } else if (message instanceof TransportMessage.Credit credit && isRemote(credit.from())) {
-            remote[credit.from()].onCredit(credit);
-        }
+        CompositeBuffer frame = switch (message) {
+            case TransportMessage.Direct direct -> {
+                direct.taken().run();
+                yield direct.frame();
+            }
+            case TransportMessage _ when transports.endpoint() != null -> null; // Akka does not prove the sender.
+            case TransportMessage.Frame(byte[] bytes) -> CompositeBuffer.of(bytes);
+            case TransportMessage.Piece piece -> isRemote(piece.from()) ? remote[piece.from()].onPiece(piece) : null;
+            case TransportMessage.Credit credit -> {
+                if (isRemote(credit.from())) {
+                    remote[credit.from()].onCredit(credit);
+                }
+                yield null;
+            }
+        };
         FrameCodec.Envelope envelope = frame == null ? null : codec.decode(self, frame, segments);
         if (envelope != null && envelope.from() != hub && !maySend(envelope)) {
             throw new DecodeException("node " + envelope.from() + " has sent what only another node may send");

@@ -25,18 +25,12 @@ final class SenderRules {
      */
     static boolean toWorker(Message message) {
         Message bare = message instanceof SliceMessage.Addressed addressed ? addressed.message() : message;
-        return bare instanceof Message.Downlink
-                || bare instanceof Message.Uplink
-                || bare instanceof Message.Update
-                || bare instanceof Message.Updated
-                || bare instanceof Message.Join
-                || bare instanceof Message.Welcome
-                || bare instanceof Message.Heartbeat
-                || bare instanceof Message.NodeFailure
-                || bare instanceof Message.Gossip
-                || message instanceof Message.Call
-                || message instanceof Message.Reply
-                || bare instanceof SliceMessage.Transfer
-                || bare instanceof SliceMessage.Ahead;
+        return switch (bare) {
+            case Message.Downlink _, Message.Uplink _, Message.Update _, Message.Updated _ -> true;
+            case Message.Join _, Message.Welcome _, Message.Heartbeat _, Message.NodeFailure _ -> true;
+            case Message.Gossip _, SliceMessage.Transfer _, SliceMessage.Ahead _ -> true;
+            case Message.Call _, Message.Reply _ -> bare == message;
+            case null, default -> false;
+        };
     }
 }

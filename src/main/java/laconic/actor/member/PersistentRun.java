@@ -417,16 +417,22 @@ final class PersistentRun implements NodeActor.StateStore {
     /** The form in which a report is logged. A model goes into its own file, and the log gets a placeholder. */
     private Report logged(Report report) {
         try {
-            if (report instanceof Report.ModelFile model) {
-                return models.store(model);
-            }
-            if (report instanceof Report.Evaluated evaluated) {
-                newestRow = evaluated.row().round();
-                models.evaluated(evaluated.row());
-                models.prune();
-            } else if (report instanceof Report.Finished end && models != null && !end.cancelled()) {
-                models.persisted();
-                models.prune();
+            switch (report) {
+                case Report.ModelFile model -> {
+                    return models.store(model);
+                }
+                case Report.Evaluated(Row row) -> {
+                    newestRow = row.round();
+                    models.evaluated(row);
+                    models.prune();
+                }
+                case Report.Finished end -> {
+                    if (models != null && !end.cancelled()) {
+                        models.persisted();
+                        models.prune();
+                    }
+                }
+                case Report.RoundClosed _, Report.Checkpointed _, Report.Incident _, Report.Script _ -> {}
             }
             return report;
         } catch (IOException e) {
@@ -437,26 +443,24 @@ final class PersistentRun implements NodeActor.StateStore {
 
     /** How many rounds a state must have completed for this report to be valid. */
     private long roundsRequired(Report report) {
-        if (report instanceof Report.ModelFile model) {
+        return switch (report) {
             // A client that already has the round's row must still get the model.
-            return model.round() > Math.max(rowReported, newestRow) ? model.round() : RunLog.ALWAYS;
-        }
-        if (report instanceof Report.Evaluated evaluated) {
-            return evaluated.row().round();
-        }
-        if (report instanceof Report.Script script
-                && (script.event() instanceof RunEvent.Exit || script.event() instanceof RunEvent.Refused)) {
-            return RunLog.ALWAYS - 1; // No state has so many rounds, so a run that goes on forgets the exit code.
-        }
-        if (report instanceof Report.Script script) {
-            // A reconnecting client must not append output twice. It recognizes a repeated warning by itself.
-            return script.round() + (script.event() instanceof RunEvent.Output ? 0 : 1);
-        }
-        return report instanceof Report.RoundClosed closed
-                ? closed.round() + 1
-                : report instanceof Report.Incident incident
-                        ? incident.round() + 1
-                        : report instanceof Report.Finished ? RunLog.END : RunLog.ALWAYS;
+            case Report.ModelFile model ->
+                model.round() > Math.max(rowReported, newestRow) ? model.round() : RunLog.ALWAYS;
+            case Report.Evaluated(Row row) -> row.round();
+            case Report.Script script ->
+                switch (script.event()) {
+                    // No state has so many rounds, so a run that goes on forgets the exit code.
+                    case RunEvent.Exit _, RunEvent.Refused _ -> RunLog.ALWAYS - 1;
+                    // A reconnecting client must not append output twice. It recognizes a repeated warning by itself.
+                    case RunEvent.Output _ -> script.round();
+                    default -> script.round() + 1;
+                };
+            case Report.RoundClosed closed -> closed.round() + 1;
+            case Report.Incident incident -> incident.round() + 1;
+            case Report.Finished _ -> RunLog.END;
+            case Report.Checkpointed _ -> RunLog.ALWAYS;
+        };
     }
 
     @Override

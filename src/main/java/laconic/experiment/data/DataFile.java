@@ -106,18 +106,13 @@ final class DataFile {
      * @param place the read position, as in "after line 12"
      */
     static DataException explain(Path file, String needed, String place, IOException e) {
-        if (e instanceof NoSuchFileException) {
-            return new DataException(file + " does not exist: " + needed + " is needed", e);
-        }
-        if (e instanceof AccessDeniedException) {
-            return new DataException(file + " cannot be read: permission is denied", e);
-        }
-        if (e instanceof EOFException) {
-            return new DataException(file + ", " + place + ": the gzip file is truncated; a complete one is needed", e);
-        }
-        if (e instanceof ZipException) {
-            return new DataException(file + ", " + place + ": the gzip file is damaged (" + e.getMessage() + ")", e);
-        }
-        return new DataException(file + " cannot be read: " + e.getMessage(), e);
+        String problem = switch (e) {
+            case NoSuchFileException _ -> " does not exist: " + needed + " is needed";
+            case AccessDeniedException _ -> " cannot be read: permission is denied";
+            case EOFException _ -> ", " + place + ": the gzip file is truncated; a complete one is needed";
+            case ZipException _ -> ", " + place + ": the gzip file is damaged (" + e.getMessage() + ")";
+            default -> " cannot be read: " + e.getMessage();
+        };
+        return new DataException(file + problem, e);
     }
 }

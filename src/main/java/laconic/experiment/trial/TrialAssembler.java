@@ -213,22 +213,20 @@ final class TrialAssembler {
         if (RangeRules.applies(experiment, problem.size())) {
             method = RangeRules.method(experiment, recipe, problem, 0, problem.size());
         }
-        if (method instanceof ServerMethod server) {
-            check(experiment, server);
-        } else {
-            check(experiment, (GossipMethod) method, mixing);
+        switch (method) {
+            case ServerMethod server -> check(experiment, server);
+            case GossipMethod gossip -> check(experiment, gossip, mixing);
         }
         return method;
     }
 
     private static Algorithm algorithm(
             Experiment experiment, Recipe recipe, Problem problem, Method method, Mixing mixing) {
-        if (!(method instanceof ServerMethod server)) {
-            return new Algorithm.Gossip((GossipMethod) method, mixing);
-        }
-        return experiment.slices() == 0
-                ? new Algorithm.OneServer(server)
-                : new Algorithm.Sliced(server, slices(experiment, recipe, problem));
+        return switch (method) {
+            case GossipMethod gossip -> new Algorithm.Gossip(gossip, mixing);
+            case ServerMethod server when experiment.slices() == 0 -> new Algorithm.OneServer(server);
+            case ServerMethod server -> new Algorithm.Sliced(server, slices(experiment, recipe, problem));
+        };
     }
 
     /** The settings with the values that the problem, the method and the script have given. */

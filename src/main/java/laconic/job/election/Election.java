@@ -129,44 +129,51 @@ public final class Election {
     }
 
     public void onMessage(String from, ElectionMessage message, long now) {
-        if (message instanceof Request request) {
-            answer(request, now).ifPresent(answer -> effects.send(from, answer));
-        } else if (message instanceof PreVote preVote && role == Role.STANDBY) {
-            support.add(preVote.from(), preVote.promise(), now);
-        } else if (message instanceof Vote vote
-                && role == Role.CANDIDATE
-                && vote.promise().term() == candidateTerm) {
-            support.add(vote.from(), vote.promise(), now);
-        } else if (message instanceof Acknowledgement answer && leadership.isPresent()) {
-            leadership.get().onAcknowledgement(answer, now);
-            if (answer.term() > candidateTerm) {
-                become(Role.STANDBY, now);
-            }
+        switch (message) {
+            case Request request -> answer(request, now).ifPresent(answer -> effects.send(from, answer));
+            case PreVote preVote when role == Role.STANDBY -> support.add(preVote.from(), preVote.promise(), now);
+            case Vote vote when isForThisCandidacy(vote) -> support.add(vote.from(), vote.promise(), now);
+            case Acknowledgement answer when leadership.isPresent() -> onAcknowledgement(answer, now);
+            case PreVote _, Vote _, Acknowledgement _ -> {} // late
         }
         tick(now);
     }
 
+    private void onAcknowledgement(Acknowledgement answer, long now) {
+        leadership.get().onAcknowledgement(answer, now);
+        if (answer.term() > candidateTerm) {
+            become(Role.STANDBY, now);
+        }
+    }
+
+    private boolean isForThisCandidacy(Vote vote) {
+        return role == Role.CANDIDATE && vote.promise().term() == candidateTerm;
+    }
+
     private Optional<Answer> answer(Request request, long now) {
-        if (request instanceof PreVoteRequest && !voter.isLoyal(now)) {
-            Promise promise = voter.promise();
-            return Optional.of(new PreVote(
-                    self(), new Promise(promise.term(), promise.entry().withoutContent())));
-        }
-        if (request instanceof VoteRequest asking && voter.vote(asking.term(), now)) {
-            return Optional.of(new Vote(self(), voter.promise()));
-        }
-        if (request instanceof Heartbeat heartbeat) {
-            voter.onHeartbeat(heartbeat, now);
-            Promise promise = voter.promise();
-            return voter.isForeign()
-                    ? Optional.empty()
-                    : Optional.of(new Acknowledgement(
-                            self(), promise.term(), promise.entry().version()));
-        }
-        if (request instanceof Resignation resignation) {
-            voter.onResignation(resignation.term(), now);
-        }
-        return Optional.empty();
+        return switch (request) {
+            case PreVoteRequest _ when voter.isLoyal(now) -> Optional.empty();
+            case PreVoteRequest _ -> {
+                Promise promise = voter.promise();
+                yield Optional.of(new PreVote(
+                        self(), new Promise(promise.term(), promise.entry().withoutContent())));
+            }
+            case VoteRequest(long term) ->
+                voter.vote(term, now) ? Optional.of(new Vote(self(), voter.promise())) : Optional.empty();
+            case Heartbeat heartbeat -> {
+                voter.onHeartbeat(heartbeat, now);
+                Promise promise = voter.promise();
+                yield voter.isForeign()
+                        ? Optional.empty()
+                        : Optional.of(new Acknowledgement(
+                                self(), promise.term(), promise.entry().version()));
+            }
+            case Resignation(long term) -> {
+                voter.onResignation(term, now);
+                yield Optional.empty();
+            }
+            case ElectionMessage.Progress _, ElectionMessage.Dismissal _ -> Optional.empty(); // for the host
+        };
     }
 
     /** Call it several times a second. */

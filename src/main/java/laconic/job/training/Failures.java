@@ -27,24 +27,20 @@ public final class Failures {
         if (isWrapped && e.getCause() != null) {
             return of(e.getCause());
         }
-        if (e instanceof BadInputException || e instanceof InvalidRunException || e instanceof CheckpointException) {
-            return new Failure(Ending.badInput(e.getMessage()));
-        }
-        if (e instanceof InvalidPathException path) {
-            return new Failure(Ending.badInput(
-                    "'" + path.getInput() + "' is no file name in this locale; LC_ALL=C.UTF-8 allows all characters"));
-        }
-        if (e instanceof ClusterException cluster) {
-            return Failure.shared(new Ending(cluster.exitCode(), DismissalCause.OTHER, e.getMessage()));
-        }
-        if (e instanceof IOException) {
-            return new Failure(Ending.unfinished("the run could not finish: " + reason((IOException) e)));
-        }
-        if (e instanceof OutOfMemoryError) {
-            return new Failure(Ending.unfinished("out of memory: Java may use "
-                    + (Runtime.getRuntime().maxMemory() >> 20) + " MiB; JDK_JAVA_OPTIONS=-Xmx16g allows 16 GiB"));
-        }
-        return Failure.of(e);
+        return switch (e) {
+            case BadInputException _, InvalidRunException _, CheckpointException _ ->
+                new Failure(Ending.badInput(e.getMessage()));
+            case InvalidPathException path ->
+                new Failure(Ending.badInput("'" + path.getInput()
+                        + "' is no file name in this locale; LC_ALL=C.UTF-8 allows all characters"));
+            case ClusterException cluster ->
+                Failure.shared(new Ending(cluster.exitCode(), DismissalCause.OTHER, e.getMessage()));
+            case IOException disk -> new Failure(Ending.unfinished("the run could not finish: " + reason(disk)));
+            case OutOfMemoryError _ ->
+                new Failure(Ending.unfinished("out of memory: Java may use "
+                        + (Runtime.getRuntime().maxMemory() >> 20) + " MiB; JDK_JAVA_OPTIONS=-Xmx16g allows 16 GiB"));
+            case null, default -> Failure.of(e);
+        };
     }
 
     /** The message of a special exception may be only a path. */

@@ -39,14 +39,11 @@ final class HelloCodec {
     }
 
     private static Fields fields(Hello hello) {
-        if (hello instanceof Hello.Link link) {
-            return new Fields(link.name(), link.link(), link.port(), link.route());
-        }
-        if (hello instanceof Hello.Election election) {
-            return new Fields(
-                    election.machine(), election.ageNanos(), 0, new Route(election.addresses(), election.place()));
-        }
-        return new Fields("", 0, 0, ((Hello.Call) hello).route());
+        return switch (hello) {
+            case Hello.Link it -> new Fields(it.name(), it.link(), it.port(), it.route());
+            case Hello.Election it -> new Fields(it.machine(), it.ageNanos(), 0, new Route(it.addresses(), it.place()));
+            case Hello.Call it -> new Fields("", 0, 0, it.route());
+        };
     }
 
     /** The result is empty if the bytes are of another release. */

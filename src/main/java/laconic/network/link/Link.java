@@ -374,7 +374,7 @@ public final class Link {
             case Signal.Ping _ -> signal(new Signal.Pong());
             case Signal.Pong _ -> large.onPong();
             case Signal.FillerReceipt receipt -> filler.onReceipt(receipt);
-            default -> lifetime.end("the other end has said goodbye");
+            case Signal.Goodbye _ -> lifetime.end("the other end has said goodbye");
         }
     }
 

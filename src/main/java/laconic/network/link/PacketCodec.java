@@ -65,11 +65,12 @@ final class PacketCodec {
     }
 
     private static void writeHeader(LinkMessage message, DataOutputStream out) throws IOException {
-        if (message instanceof Packet packet) {
-            packet.writeHeader(out);
-        } else {
-            out.write(Packet.Kind.SIGNAL.ordinal());
-            SignalCodec.write((Signal) message, out);
+        switch (message) {
+            case Packet packet -> packet.writeHeader(out);
+            case Signal signal -> {
+                out.write(Packet.Kind.SIGNAL.ordinal());
+                SignalCodec.write(signal, out);
+            }
         }
     }
 

@@ -345,7 +345,7 @@ public final class WorkerEndpoint extends Endpoint {
             case FAULT ->
                 decoded(Fault.class, packet).ifPresent(fault -> EventLoops.BLOCKING.execute(() -> suffer(fault)));
             case LIMIT -> decoded(Bandwidth.class, packet).ifPresent(this::limit);
-            default -> {}
+            case SIGNAL, AKKA, FRAME, FILLER -> {} // The link or the routing handles these.
         }
     }
 

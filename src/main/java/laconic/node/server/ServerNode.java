@@ -279,32 +279,30 @@ public final class ServerNode implements Node {
         if (hub.finished()) {
             return;
         }
-        if (message instanceof Message.Uplink uplink) {
-            onUplink(from, uplink, out);
-        } else if (message instanceof Message.Updated updated) {
-            if (uplinks.link(from).updated(updated) && round.waiting().get(from) && !hub.isEvaluating()) {
-                downlinks.ask(from, out);
+        switch (message) {
+            case Message.Uplink uplink -> onUplink(from, uplink, out);
+            case Message.Updated updated -> {
+                if (uplinks.link(from).updated(updated) && round.waiting().get(from) && !hub.isEvaluating()) {
+                    downlinks.ask(from, out);
+                }
             }
-        } else if (message instanceof Message.Heartbeat working) {
-            uplinks.link(from).onHeartbeat(working, out.nanos());
-            hub.onHeartbeat(from, working, out);
-        } else if (message instanceof Message.NodeFailure failure) {
-            if (failure.outcome() == Report.Outcome.STOPPED) {
-                onLeave(from, failure.reason(), out);
-            } else {
-                lastFailure = failure;
+            case Message.Heartbeat working -> {
+                uplinks.link(from).onHeartbeat(working, out.nanos());
+                hub.onHeartbeat(from, working, out);
             }
-        } else if (message instanceof Message.Join join) {
-            join(from, join, out);
-        } else if (message instanceof SliceMessage.RangesRequest request) {
-            downlinks.onRangesRequest(from, request, out);
-        } else if (Hub.isAnswer(message)) {
-            if (hub.onAnswer(from, message, round.evaluators(), out)) {
-                continueRun(out);
-                closeIfOver(out);
+            case Message.NodeFailure it when it.outcome() == Report.Outcome.STOPPED -> onLeave(from, it.reason(), out);
+            case Message.NodeFailure failure -> lastFailure = failure;
+            case Message.Join join -> join(from, join, out);
+            case SliceMessage.RangesRequest request -> downlinks.onRangesRequest(from, request, out);
+            default -> {
+                if (!Hub.isAnswer(message)) {
+                    throw new IllegalStateException("a server does not expect " + message);
+                }
+                if (hub.onAnswer(from, message, round.evaluators(), out)) {
+                    continueRun(out);
+                    closeIfOver(out);
+                }
             }
-        } else {
-            throw new IllegalStateException("a server does not expect " + message);
         }
     }
 

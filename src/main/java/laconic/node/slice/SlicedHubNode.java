@@ -181,30 +181,30 @@ public final class SlicedHubNode implements Node {
             return;
         }
         BitSet takingPart = assigner.reachable();
-        if (message instanceof Message.Part || message instanceof SliceMessage.Addressed) {
-            SliceMessage.Addressed addressed = slices.unwrap(message, from, assigner.assignment());
-            if (addressed != null) {
-                onSlicePaused(addressed.slice(), (Message.Part) addressed.message(), out);
+        switch (message) {
+            case Message.Part _, SliceMessage.Addressed _ -> {
+                SliceMessage.Addressed addressed = slices.unwrap(message, from, assigner.assignment());
+                if (addressed != null) {
+                    onSlicePaused(addressed.slice(), (Message.Part) addressed.message(), out);
+                }
             }
-        } else if (message instanceof SliceMessage.Status status) {
-            assigner.onStatus(from, status, out);
-        } else if (message instanceof SliceMessage.Presence presence) {
-            assigner.onPresence(from, presence, out);
-        } else if (message instanceof Message.Join join) {
-            assigner.onJoin(from, join.nonce(), out);
-            hub.onJoin(from, assigner.reachable(), out);
-        } else if (message instanceof Message.NodeFailure broken && broken.outcome() == Report.Outcome.STOPPED) {
-            onWorkerLeft(from, broken, out);
-        } else if (message instanceof Message.NodeFailure broken) {
-            hub.finish(broken.outcome(), broken.reason(), out);
-        } else if (message instanceof Message.Heartbeat working) {
-            hub.onHeartbeat(from, working, out);
-        } else if (Hub.isAnswer(message)) {
-            if (hub.onAnswer(from, message, assigner.reachable(), out)) {
-                evaluate(out);
+            case SliceMessage.Status status -> assigner.onStatus(from, status, out);
+            case SliceMessage.Presence presence -> assigner.onPresence(from, presence, out);
+            case Message.Join(long nonce) -> {
+                assigner.onJoin(from, nonce, out);
+                hub.onJoin(from, assigner.reachable(), out);
             }
-        } else {
-            throw new IllegalStateException("a coordinator of slices does not expect " + message);
+            case Message.NodeFailure it when it.outcome() == Report.Outcome.STOPPED -> onWorkerLeft(from, it, out);
+            case Message.NodeFailure it -> hub.finish(it.outcome(), it.reason(), out);
+            case Message.Heartbeat working -> hub.onHeartbeat(from, working, out);
+            default -> {
+                if (!Hub.isAnswer(message)) {
+                    throw new IllegalStateException("a coordinator of slices does not expect " + message);
+                }
+                if (hub.onAnswer(from, message, assigner.reachable(), out)) {
+                    evaluate(out);
+                }
+            }
         }
         if (!takingPart.equals(assigner.reachable())) {
             followReachable(out);

@@ -186,43 +186,45 @@ public final class LiveRun implements Consumer<Report> {
         if (approach != null) {
             approach.accept(report);
         }
-        if (report instanceof Report.RoundClosed closed) {
-            newestRound = closed.round();
-            wanted = null;
-            clusterNote = null;
-            participants = closed.participants();
-            responders = new BitSet();
-            Arrays.stream(closed.responders()).forEach(responders::set);
-        } else if (report instanceof Report.Evaluated evaluated) {
-            evaluated(evaluated.row());
-        } else if (report instanceof Report.Incident incident) {
-            incident(incident);
-        } else if (Report.Script.progressIn(report) != null) {
-            wanted = loops.accept(report) ? null : wanted; // Slices report few of their rounds.
-        } else if (report instanceof Report.Script script && script.event() instanceof RunEvent.Chosen chosen) {
-            choice = chosen.text();
-        } else if (report instanceof Report.Script script && script.event() instanceof WorkerNames names) {
-            workerNames = names;
-        } else if (report instanceof Report.Script script && script.event() instanceof Gpus now) {
-            gpus = now;
-        } else if (report instanceof Report.Script script
-                && (script.event() instanceof RunEvent.Warning || script.event() instanceof RunEvent.LostState)) {
-            warnings.add(workerNames.in(script.event()));
-            if (warnings.size() > EVENTS_MAX) {
-                warnings.remove(warnings.iterator().next());
+        switch (report) {
+            case Report.RoundClosed closed -> {
+                newestRound = closed.round();
+                wanted = null;
+                clusterNote = null;
+                participants = closed.participants();
+                responders = new BitSet();
+                Arrays.stream(closed.responders()).forEach(responders::set);
             }
-        } else if (report instanceof Report.Script script && script.event() instanceof Validation validation) {
-            validationLoss = validation.loss();
-        } else if (report instanceof Report.Script script && script.event() instanceof Logged.Lines lines) {
-            numbers.accept(lines);
-        } else if (report instanceof Report.Script script && script.event() instanceof Limit now) {
-            limit = Optional.of(workerNames.in(now));
-        } else if (report instanceof Report.Finished finished) {
-            active = false;
-            end = finished.isDeserted()
-                    ? finished.ending()
-                    : finished.outcome().name().toLowerCase(Locale.ROOT) + ": " + finished.reason();
-            event(newestRound, "ends", -1, end);
+            case Report.Evaluated(Row row) -> evaluated(row);
+            case Report.Incident incident -> incident(incident);
+            case Report.Script script -> onEvent(script);
+            case Report.Finished finished -> {
+                active = false;
+                end = finished.isDeserted()
+                        ? finished.ending()
+                        : finished.outcome().name().toLowerCase(Locale.ROOT) + ": " + finished.reason();
+                event(newestRound, "ends", -1, end);
+            }
+            case Report.ModelFile _, Report.Checkpointed _ -> {}
+        }
+    }
+
+    private void onEvent(Report.Script report) {
+        switch (report.event()) {
+            case LoopProgress _ -> wanted = loops.accept(report) ? null : wanted; // Slices report few of their rounds.
+            case RunEvent.Chosen chosen -> choice = chosen.text();
+            case WorkerNames names -> workerNames = names;
+            case Gpus now -> gpus = now;
+            case RunEvent.Warning _, RunEvent.LostState _ -> {
+                warnings.add(workerNames.in(report.event()));
+                if (warnings.size() > EVENTS_MAX) {
+                    warnings.remove(warnings.iterator().next());
+                }
+            }
+            case Validation validation -> validationLoss = validation.loss();
+            case Logged.Lines lines -> numbers.accept(lines);
+            case Limit now -> limit = Optional.of(workerNames.in(now));
+            default -> {}
         }
     }
 

@@ -281,30 +281,28 @@ public final class RunMetrics implements Consumer<Report> {
 
     @Override
     public synchronized void accept(Report report) {
-        if (report instanceof Report.RoundClosed closed) {
-            closed(closed);
-        } else if (report instanceof Report.Evaluated evaluated) {
-            evaluated(evaluated.row());
-        } else if (report instanceof Report.Incident incident) {
-            incident(incident);
-        } else if (Report.Script.progressIn(report) != null) {
-            progress(report);
-        } else if (report instanceof Report.Finished finished) {
-            finished(finished);
-        } else if (report instanceof Report.Script script) {
-            event(script);
+        switch (report) {
+            case Report.RoundClosed closed -> closed(closed);
+            case Report.Evaluated evaluated -> evaluated(evaluated.row());
+            case Report.Incident incident -> incident(incident);
+            case Report.Finished finished -> finished(finished);
+            case Report.Script script -> event(script);
+            case Report.ModelFile _, Report.Checkpointed _ -> {}
         }
     }
 
     private void event(Report.Script report) {
-        if (report.event() instanceof RunEvent.Accident accident && report.worker() < nodesMax) {
-            accidents(report.worker(), accident.isSetAside()).increment();
-        } else if (report.event() instanceof RunEvent.LossAlarm alarm) {
-            hasLossAlarm = alarm.isOn();
-        } else if (report.event() instanceof WorkerNames now) {
-            name(now);
-        } else if (report.event() instanceof Gpus now) {
-            measure(now);
+        switch (report.event()) {
+            case LoopProgress _ -> progress(report);
+            case RunEvent.Accident(boolean isSetAside) -> {
+                if (report.worker() < nodesMax) {
+                    accidents(report.worker(), isSetAside).increment();
+                }
+            }
+            case RunEvent.LossAlarm(boolean isOn) -> hasLossAlarm = isOn;
+            case WorkerNames now -> name(now);
+            case Gpus now -> measure(now);
+            default -> {}
         }
     }
 

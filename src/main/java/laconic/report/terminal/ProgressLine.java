@@ -144,15 +144,7 @@ public final class ProgressLine implements Consumer<Report> {
     /** Whether standard input and output are a terminal. */
     public static boolean onTerminal() {
         Console console = System.console();
-        if (console == null) {
-            return false;
-        }
-        try {
-            // Newer JDKs have a console even without a terminal, and a method to distinguish them.
-            return (boolean) Console.class.getMethod("isTerminal").invoke(console);
-        } catch (ReflectiveOperationException e) {
-            return true;
-        }
+        return console != null && console.isTerminal();
     }
 
     @Override
@@ -216,7 +208,7 @@ public final class ProgressLine implements Consumer<Report> {
                 }
                 return;
             }
-            default -> {}
+            case Report.Script _, Report.ModelFile _, Report.Checkpointed _, Report.Finished _ -> {}
         }
         if (first) {
             started = started == 0 ? now : started;

@@ -27,10 +27,9 @@ record Pdf(Drawing drawing, PDFont font, PDPageContentStream out) {
             try (PDPageContentStream out = new PDPageContentStream(document, page)) {
                 Pdf pdf = new Pdf(drawing, font, out);
                 for (Drawing.Shape shape : drawing.shapes()) {
-                    if (shape instanceof Drawing.Path path) {
-                        pdf.draw(path);
-                    } else {
-                        pdf.draw((Drawing.Text) shape);
+                    switch (shape) {
+                        case Drawing.Path path -> pdf.draw(path);
+                        case Drawing.Text text -> pdf.draw(text);
                     }
                 }
             }

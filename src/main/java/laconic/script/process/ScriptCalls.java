@@ -81,42 +81,48 @@ final class ScriptCalls {
 
     /** Answers a request of another node. */
     CompletableFuture<?> answer(LoopRequest.ToScript<?> request) {
-        if (request instanceof LoopRequest.Value it && it.key().equals(DealChannel.SIZES)) {
-            DealChannel deals = process.deals();
-            return CompletableFuture.completedFuture(deals == null ? null : deals.sizes());
-        } else if (request instanceof LoopRequest.Value it) {
-            return published.value(it.key(), it.round());
-        } else if (request instanceof Buffers it) {
-            return it.which() == Buffers.Which.WHOLE
-                    ? process.state(("{\"tensors\":" + it.round() + "}").getBytes(StandardCharsets.UTF_8))
-                    : published.buffers(it.round(), it.which() == Buffers.Which.AWAITED);
-        } else if (request instanceof LoopRequest.State it) {
-            return process.state(it.which());
-        } else if (request instanceof LoopRequest.Moments it) {
-            return process.moments(it.which());
-        } else if (request instanceof LoopRequest.NameDevice) {
-            return script.begun().handle((model, e) -> model == null ? null : model.device());
-        } else if (request instanceof LoopRequest.Checkpoint it && !published.away) {
-            process.fields.put(STOP_ROUND, it.round());
-            return stop.request(it);
-        } else if (request instanceof LoopRequest.ProbeDisk && !published.away) {
-            return stop.probe();
-        } else if (request instanceof LoopRequest.StopAt it) {
-            if (published.away) {
-                stop.onMissedStop();
+        return switch (request) {
+            case LoopRequest.Value(String key, long round) -> {
+                if (!key.equals(DealChannel.SIZES)) {
+                    yield published.value(key, round);
+                }
+                DealChannel deals = process.deals();
+                yield CompletableFuture.completedFuture(deals == null ? null : deals.sizes());
             }
-            return stop.agree(it);
-        } else if (request instanceof LoopRequest.TrainOn) {
-            process.fields.remove(STOP_ROUND);
-            stop.cancel();
-        } else if (request instanceof LoopRequest.StoredChoice && machine.automatic() instanceof EarlierChoice it) {
-            return CompletableFuture.completedFuture(it.stored());
-        } else if (request instanceof LoopRequest.HasStepped && published.hasStepped) {
-            return CompletableFuture.completedFuture(true);
-        } else if (request instanceof LoopRequest.StopEarly) {
-            process.fields.put("stop", true);
-        }
-        boolean givesStart = request instanceof LoopRequest.Start && machine.hasStart();
-        return CompletableFuture.completedFuture(givesStart ? machine.runStart().encoded() : null);
+            case Buffers(long round, Buffers.Which which) ->
+                which == Buffers.Which.WHOLE
+                        ? process.state(("{\"tensors\":" + round + "}").getBytes(StandardCharsets.UTF_8))
+                        : published.buffers(round, which == Buffers.Which.AWAITED);
+            case LoopRequest.State(byte[] which) -> process.state(which);
+            case LoopRequest.Moments(byte[] which) -> process.moments(which);
+            case LoopRequest.NameDevice _ -> script.begun().handle((model, _) -> model == null ? null : model.device());
+            case LoopRequest.Checkpoint _ when published.away -> CompletableFuture.completedFuture(null);
+            case LoopRequest.Checkpoint it -> {
+                process.fields.put(STOP_ROUND, it.round());
+                yield stop.request(it);
+            }
+            case LoopRequest.ProbeDisk _ -> published.away ? CompletableFuture.completedFuture(null) : stop.probe();
+            case LoopRequest.StopAt it -> {
+                if (published.away) {
+                    stop.onMissedStop();
+                }
+                yield stop.agree(it);
+            }
+            case LoopRequest.TrainOn _ -> {
+                process.fields.remove(STOP_ROUND);
+                stop.cancel();
+                yield CompletableFuture.completedFuture(null);
+            }
+            case LoopRequest.StopEarly _ -> {
+                process.fields.put("stop", true);
+                yield CompletableFuture.completedFuture(null);
+            }
+            case LoopRequest.StoredChoice _ ->
+                CompletableFuture.completedFuture(machine.automatic() instanceof EarlierChoice it ? it.stored() : null);
+            case LoopRequest.HasStepped _ -> CompletableFuture.completedFuture(published.hasStepped ? true : null);
+            case LoopRequest.Start _ ->
+                CompletableFuture.completedFuture(
+                        machine.hasStart() ? machine.runStart().encoded() : null);
+        };
     }
 }

@@ -123,22 +123,24 @@ public final class LoopNode extends NodeWrapper {
         if (from != plan.hub()) {
             return loop.peers().answer(request);
         }
-        if (request instanceof LoopRequest.CheckpointAll it) {
-            return loop.checkpointAll(it.mayRefuse());
-        }
-        if (request instanceof LoopRequest.Export it) {
-            Ranges replica = it.rounds() > it.after() && loop.hasTrained() ? node.heldModel(it.rounds()) : null;
-            return asBulk(loop.export(it, replica == null || replica.length() == 0 ? null : replica));
-        }
-        if (request instanceof LoopRequest.CurrentModel) {
-            return awaited(loop.currentModel()
-                    .thenApply(it -> it == null
-                            ? null
-                            : new LoopRequest.Bulk(it.step(), it.file().arrays())));
-        }
-        if (request instanceof LoopRequest.SoundModel) {
-            return asBulk(loop.healthyModel());
-        }
+        return switch (request) {
+            case LoopRequest.CheckpointAll(boolean mayRefuse) -> loop.checkpointAll(mayRefuse);
+            case LoopRequest.Export it -> {
+                Ranges replica = it.rounds() > it.after() && loop.hasTrained() ? node.heldModel(it.rounds()) : null;
+                yield asBulk(loop.export(it, replica == null || replica.length() == 0 ? null : replica));
+            }
+            case LoopRequest.CurrentModel _ ->
+                awaited(loop.currentModel()
+                        .thenApply(it -> it == null
+                                ? null
+                                : new LoopRequest.Bulk(it.step(), it.file().arrays())));
+            case LoopRequest.SoundModel _ -> asBulk(loop.healthyModel());
+            case LoopRequest.End _, LoopRequest.Abort _ -> answerWithExit(request);
+            default -> throw new IllegalStateException("a worker does not expect " + request + " of the hub");
+        };
+    }
+
+    private CompletableFuture<?> answerWithExit(LoopRequest<?> request) {
         isAborted |= request instanceof LoopRequest.Abort;
         isStopped |= isAborted && loop.site() != null; // The rounds may still go on.
         CompletableFuture<ScriptExit> exit = request instanceof LoopRequest.End it ? end(it) : awaited(loop.abort(""));

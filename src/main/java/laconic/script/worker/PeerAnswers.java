@@ -15,32 +15,33 @@ final class PeerAnswers {
     private PeerAnswers() {}
 
     static boolean isForPeer(LoopRequest<?> request, boolean isOfHub) {
-        return request instanceof LoopRequest.PeerModel
-                || request instanceof LoopRequest.ToNeighbour
-                || isOfHub
-                        && (request instanceof LoopRequest.PeerReturn
-                                || request instanceof LoopRequest.PeerCopy
-                                || request instanceof LoopRequest.PeerAverage);
+        return switch (request) {
+            case LoopRequest.PeerModel _, LoopRequest.ToNeighbour<?> _ -> true;
+            case LoopRequest.PeerReturn _, LoopRequest.PeerCopy _, LoopRequest.PeerAverage _ -> isOfHub;
+            default -> false;
+        };
     }
 
     static CompletableFuture<?> answer(LoopPeerNode peer, LoopRequest<?> request, Outbox out) {
-        if (request instanceof LoopRequest.PeerReturn it) {
-            return RemotePeers.future(peer.prepareReturn(it.order(), it.epoch(), it.tick(), it.source(), out));
-        } else if (request instanceof LoopRequest.PeerCopy it) {
-            return RemotePeers.future(peer.copy(it.order(), it.neighbours()));
-        } else if (request instanceof LoopRequest.PeerAverage it) {
-            return RemotePeers.future(peer.average(it.tree()));
-        } else if (request instanceof LoopRequest.PartOfMean it) {
-            return RemotePeers.future(peer.meanPart(it.request()));
-        } else if (request instanceof LoopRequest.Shown it) {
-            long digest = peer.shown().digest();
-            return CompletableFuture.completedFuture(
-                    digest == it.heldDigest()
-                            ? new LoopRequest.Bulk(digest, List.of())
-                            : whole(digest, Ranges.of(List.of(peer.shown().state()))));
-        }
-        Ranges model = peer.liveModel();
-        return CompletableFuture.completedFuture(model == null ? null : whole(peer.tick(), model));
+        return switch (request) {
+            case LoopRequest.PeerReturn it ->
+                RemotePeers.future(peer.prepareReturn(it.order(), it.epoch(), it.tick(), it.source(), out));
+            case LoopRequest.PeerCopy it -> RemotePeers.future(peer.copy(it.order(), it.neighbours()));
+            case LoopRequest.PeerAverage it -> RemotePeers.future(peer.average(it.tree()));
+            case LoopRequest.PartOfMean it -> RemotePeers.future(peer.meanPart(it.request()));
+            case LoopRequest.Shown(long heldDigest) -> {
+                long digest = peer.shown().digest();
+                yield CompletableFuture.completedFuture(
+                        digest == heldDigest
+                                ? new LoopRequest.Bulk(digest, List.of())
+                                : whole(digest, Ranges.of(List.of(peer.shown().state()))));
+            }
+            case LoopRequest.PeerModel _ -> {
+                Ranges model = peer.liveModel();
+                yield CompletableFuture.completedFuture(model == null ? null : whole(peer.tick(), model));
+            }
+            default -> throw new IllegalArgumentException("a peer does not expect " + request);
+        };
     }
 
     private static LoopRequest.Bulk whole(long round, Ranges vector) {

@@ -75,19 +75,19 @@ public final class Peers {
     }
 
     CompletableFuture<?> answer(LoopRequest<?> request) {
-        if (request instanceof LoopRequest.ToScript<?> it) {
-            return own.answer(it);
-        } else if (request instanceof LoopRequest.PostedMoments) {
-            return CompletableFuture.completedFuture(postedMoments);
-        } else if (request instanceof LoopRequest.CommonMoments it) {
-            return call(it.worker(), new LoopRequest.PostedMoments())
-                    .thenApply(codes -> codes == null ? new byte[0] : pool.exchange(it, codes));
-        }
-        return request instanceof LoopRequest.Gather it
-                ? gather(it)
-                : request instanceof LoopRequest.Mean mean
-                        ? average(mean.of())
-                        : CompletableFuture.completedFuture(null);
+        return switch (request) {
+            case LoopRequest.ToScript<?> it -> own.answer(it);
+            case LoopRequest.PostedMoments _ -> CompletableFuture.completedFuture(postedMoments);
+            case LoopRequest.CommonMoments it ->
+                call(it.worker(), new LoopRequest.PostedMoments())
+                        .thenApply(codes -> codes == null ? new byte[0] : pool.exchange(it, codes));
+            case LoopRequest.Gather it -> gather(it);
+            case LoopRequest.Mean it -> average(it.of());
+            case LoopRequest.ToHub<?> _,
+                    LoopRequest.OfHub<?> _,
+                    LoopRequest.ToNeighbour<?> _,
+                    LoopRequest.PeerModel _ -> CompletableFuture.completedFuture(null);
+        };
     }
 
     /** Sends this site's second moments to the {@link MomentPool}, while the script trains on. */

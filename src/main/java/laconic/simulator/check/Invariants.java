@@ -207,7 +207,7 @@ public final class Invariants implements NodeFactory, Consumer<Report> {
                     gossip.compare(away);
                 }
             }
-            default -> {}
+            case Report.Script _, Report.ModelFile _, Report.Checkpointed _ -> {}
         }
     }
 
