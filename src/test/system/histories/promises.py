@@ -1,5 +1,5 @@
 """A model of what docs/guide/failures.md promises, with the rules of "Which run continues" in
-docs/reference/failures.md."""
+docs/reference/stopping.md."""
 
 from __future__ import annotations
 

@@ -157,8 +157,8 @@ def kinds(shared: Shared) -> list[Kind]:
             },
         ),
         Kind(
-            "five [sizes](failures.md#what-is-measured), each a single number: of the updates, of the layers' inputs,"
-            " of Adam's second moments, of batch norm's variances, and of the logged loss",
+            "five [sizes](bad-updates.md#what-is-measured), each a single number: of the updates, of the layers'"
+            " inputs, of Adam's second moments, of batch norm's variances, and of the logged loss",
             "in each round, unless `screen=False`",
             {"field sizes": one_of(NONE, record({"step": NUMBER, "largest": FIGURES, "peaks": FIGURES}))},
         ),

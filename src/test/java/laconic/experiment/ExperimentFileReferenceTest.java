@@ -80,7 +80,7 @@ class ExperimentFileReferenceTest {
             faults.crash faults.pause = { node = worker-3, at = 2s, back = 4s }. In simulate, node = server can crash, and \
             restarts as durability says
             faults.spoil = { node = worker-1, factor = 1000, at = 20s, back = 40s } multiplies a training loop's learning rate, to \
-            [rehearse screening](failures.md#rehearse-a-bad-update)
+            [rehearse screening](bad-updates.md#rehearse-a-bad-update)
             stop.up-bits stop.down-bits stop.total-bits = payload bits to the server, from it, and in all directions
             data-digest split-digest start-digest = expected hash of the samples, split-file's rows, and the start model; run \
             directories contain them
