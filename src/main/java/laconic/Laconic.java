@@ -52,18 +52,6 @@ public final class Laconic {
             double[] model,
             List<Report.Absent> absent) {
 
-        /** @deprecated omits the absent nodes */
-        @Deprecated
-        public Result(
-                Experiment experiment,
-                double optimum,
-                List<Row> rows,
-                Report.Outcome outcome,
-                String reason,
-                double[] model) {
-            this(experiment, optimum, rows, outcome, reason, model, List.of());
-        }
-
         /** The last evaluated round; there is one unless the outcome is {@link Report.Outcome#FAILED}. */
         public Row last() {
             return rows.getLast();

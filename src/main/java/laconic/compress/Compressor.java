@@ -76,14 +76,4 @@ public interface Compressor {
     default Compressor member(int node, int n) {
         return this;
     }
-
-    /**
-     * This compressor's constants in the classes of biased compressors.
-     *
-     * @deprecated like {@link Bias}
-     */
-    @Deprecated
-    default Bias bias(int dimension) {
-        return Bias.of(this, dimension);
-    }
 }

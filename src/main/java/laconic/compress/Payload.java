@@ -37,16 +37,6 @@ public final class Payload {
     }
 
     /**
-     * The payload of bytes that an encoder has written.
-     *
-     * @deprecated {@link #decode} checks them
-     */
-    @Deprecated
-    public Payload(byte[] bytes, int dimension, Draw draw) {
-        this(bytes, dimension, draw, new Levels());
-    }
-
-    /**
      * The payload that {@code bytes} encode.
      *
      * @throws DecodeException if they are not exactly what an encoder writes for {@code dimension} coordinates with finite

@@ -21,20 +21,6 @@ public record Payoff(double denseBits, double bits, double workSeconds) {
     }
 
     /**
-     * The dense message's time divided by the compressed one's; above 1 compression pays. Infinite if the latter is 0.
-     *
-     * @deprecated {@link #breakEvenBitsPerSecond} gives the bandwidth at which compression begins to pay
-     */
-    @Deprecated
-    public double ratio(double bitsPerSecond) {
-        double work = Math.max(0, workSeconds);
-        if (bitsPerSecond == Double.POSITIVE_INFINITY) {
-            return work > 0 ? 0 : denseBits / bits;
-        }
-        return denseBits / (bits + work * bitsPerSecond);
-    }
-
-    /**
      * β* in bits per second. Compression pays below it, or above it if {@link #paysAbove}. It is 0 if compression never pays, and infinite
      * if it always does.
      */

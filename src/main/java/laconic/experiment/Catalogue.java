@@ -124,18 +124,6 @@ public final class Catalogue {
         return ExperimentKeys.ALL;
     }
 
-    /** @deprecated use {@link #entries} with {@link Section#EXPERIMENTS} */
-    @Deprecated
-    public static List<String> builtIns() {
-        return EXPERIMENTS.stream().map(BuiltIn::name).toList();
-    }
-
-    /** @deprecated always empty: everything that the file format names is implemented */
-    @Deprecated
-    public static List<String> planned(Section section) {
-        return List.of();
-    }
-
     public static Optional<BuiltIn> builtIn(String name) {
         return EXPERIMENTS.stream().filter(each -> each.name().equals(name)).findFirst();
     }

@@ -473,23 +473,6 @@ public record FaultsConfig(
                 .sum();
     }
 
-    /** @deprecated use {@link Partition} */
-    @Deprecated
-    public record Cut(List<Integer> workers, Way way, long atNanos, long backNanos) {
-
-        public boolean cuts(int from, int to, long now) {
-            return new Partition(workers, way, atNanos, backNanos).cuts(from, to, now);
-        }
-    }
-
-    /** @deprecated use {@link #partitions} */
-    @Deprecated
-    public List<Cut> cuts() {
-        return partitions.stream()
-                .map(each -> new Cut(each.workers, each.way, each.atNanos, each.backNanos))
-                .toList();
-    }
-
     /** The end time of each timed fault. */
     private LongStream returns() {
         return Stream.of(

@@ -185,15 +185,6 @@ public interface Kind<T> {
                 Kind::name);
     }
 
-    /**
-     * @param planned names that are refused like all others
-     * @deprecated use {@link #choice(Class)}; {@code planned} is ignored
-     */
-    @Deprecated
-    static <E extends Enum<E>> Kind<E> choice(Class<E> type, String... planned) {
-        return choice(type);
-    }
-
     private static String name(Enum<?> constant) {
         return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
     }

@@ -168,11 +168,7 @@ public sealed interface Report {
             /** A worker that was lost counts again. */
             WORKER_RETURNED,
             /** A slice of the server has moved to this worker, with its residual. */
-            SLICE_MOVED;
-
-            /** @deprecated use {@link #DECLINED} */
-            @Deprecated
-            public static final Kind NOT_FINITE = DECLINED;
+            SLICE_MOVED
         }
     }
 

@@ -27,18 +27,6 @@ public sealed interface Rows permits DenseRows, SparseRows {
     /** The given rows, copied, in the given order. */
     Rows select(int[] rows);
 
-    /** @deprecated the overload for many rows is faster */
-    @Deprecated
-    default void addProduct(int row, double[][] matrix, double[] into) {
-        addProduct(new int[] {row}, matrix, new double[][] {into});
-    }
-
-    /** @deprecated {@link #addTransposedProduct} is faster for many rows */
-    @Deprecated
-    default void addOuter(int row, double[] v, double[][] into) {
-        addTransposedProduct(new int[] {row}, new double[][] {v}, into);
-    }
-
     /** These rows with one more column, the last, that is 1 everywhere (the bias). */
     Rows withConstant();
 

@@ -56,10 +56,6 @@ class ConstantsTest {
         final double[] meanError;
         double loss;
         double lossError;
-        double second;
-        double secondError;
-        double inner;
-        double innerError;
         final int[] unusual = new int[D];
         double most;
         final int draws;
@@ -78,35 +74,23 @@ class ConstantsTest {
                 Arrays.fill(c, 0);
                 encoder.encode(x, draw).addTo(c, 1);
                 double lost = 0;
-                double size = 0;
-                double along = 0;
                 for (int j = 0; j < x.length; j++) {
                     usual[j] = t == 0 ? c[j] : usual[j];
                     unusual[j] += c[j] == usual[j] ? 0 : 1;
                     most = Math.max(most, Math.abs(c[j]));
                     lost += (c[j] - x[j]) * (c[j] - x[j]) / norm;
-                    size += c[j] * c[j] / norm;
-                    along += c[j] * x[j] / norm;
                     mean[j] += c[j];
                     meanError[j] += (c[j] - x[j]) * (c[j] - x[j]);
                 }
                 loss += lost;
                 lossError += lost * lost;
-                second += size;
-                secondError += size * size;
-                inner += along;
-                innerError += along * along;
             }
             for (int j = 0; j < x.length; j++) {
                 mean[j] /= draws;
                 meanError[j] = Math.sqrt(meanError[j] / draws / draws);
             }
             loss /= draws;
-            second /= draws;
-            inner /= draws;
             lossError = error(lossError, loss, draws);
-            secondError = error(secondError, second, draws);
-            innerError = error(innerError, inner, draws);
         }
 
         /** The standard error of an entry that took an unusual value too seldom to measure it: at most √(|x_j| max |c|). */
@@ -131,7 +115,6 @@ class ConstantsTest {
         return Specs.all().keySet().stream();
     }
 
-    @SuppressWarnings("deprecation")
     @ParameterizedTest
     @MethodSource("names")
     void statedConstantsHold(String name) {
@@ -152,17 +135,7 @@ class ConstantsTest {
                 assertThat(alpha).as(as).isBetween(Double.MIN_VALUE, 1.0);
                 assertThat(sample.loss).as(as).isLessThanOrEqualTo(1 - alpha + 5 * sample.lossError + SLACK);
             }
-            assertBias(as, sample, compressor.bias(D));
         });
-    }
-
-    @SuppressWarnings("deprecation")
-    private static void assertBias(String as, Sample s, Bias bias) {
-        double slack = 5 * (s.secondError + bias.beta1() * s.innerError) + SLACK;
-        assertThat(s.second).as(as + ", B1 α").isGreaterThanOrEqualTo(bias.alpha1() - slack);
-        assertThat(s.second).as(as + ", B1 β").isLessThanOrEqualTo(bias.beta1() * s.inner + slack);
-        assertThat(s.inner).as(as + ", B2 γ").isGreaterThanOrEqualTo(bias.gamma2() - slack);
-        assertThat(s.second).as(as + ", B2 β").isLessThanOrEqualTo(bias.beta2() * s.inner + slack);
     }
 
     private static void assertLoss(Compressor compressor, double[] x, double expected) {

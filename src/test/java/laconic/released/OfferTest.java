@@ -21,14 +21,14 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Tests backward compatibility: the program still has every released feature that offer.txt lists. {@code -Dlaconic.released=add} adds new
- * features, as is done for a release. New Java names are only listed in {@link #CANDIDATES}: most public classes are helpers, so those for
- * users are added by hand. Lines are never removed, since users' programs, scripts and files rely on them.
+ * features, as is done for a release. A Java name is added by hand, once the manual shows it. A line goes only together with an upgrade
+ * step in the changelog.
  */
 class OfferTest {
 
     private static final Path FILE = Path.of("src", "test", "resources", "released", "offer.txt");
     private static final Path MEMBERS = FILE.resolveSibling("members.py");
-    private static final Path CANDIDATES = Path.of("target", "offer-candidates.txt");
+    private static final Pattern CLASS = Pattern.compile("[\\w.$]+");
     private static final boolean ADDS = "add".equals(System.getProperty("laconic.released"));
     private static final Pattern VARIABLE = Pattern.compile("LACONIC_[A-Z_]+[A-Z]");
 
@@ -40,17 +40,9 @@ class OfferTest {
 
     @Test
     void javaMembers() throws Exception {
-        Set<String> lines = JavaMembers.lines();
-        if (ADDS) {
-            Set<String> released = released("java");
-            Files.write(
-                    CANDIDATES,
-                    lines.stream()
-                            .filter(line -> !released.contains(line))
-                            .map(line -> "java " + line)
-                            .toList());
-        }
-        assertNothingIsGone("java", lines);
+        List<String> classes =
+                released("java").stream().filter(CLASS.asMatchPredicate()).toList();
+        assertNothingIsGone("java", JavaMembers.lines(classes));
     }
 
     @Test
@@ -134,7 +126,7 @@ class OfferTest {
         gone.removeAll(offered);
         gone.removeIf(line -> offered.stream().anyMatch(each -> needsNoMore(each, line)));
         assertThat(gone)
-                .as("what a release offered and the program no longer has (docs/reference/upgrade.md)")
+                .as("what a release offered and the program no longer has (CHANGELOG.md)")
                 .isEmpty();
     }
 

@@ -6,8 +6,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.File;
 import java.io.IOException;
-import java.net.URL;
-import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -15,12 +13,8 @@ import java.util.List;
 import laconic.ChildProcess;
 import laconic.Laconic;
 import laconic.Sources;
-import laconic.compress.Compressor;
 import laconic.experiment.Experiment;
-import laconic.experiment.Key;
 import laconic.experiment.trial.Trial;
-import laconic.node.Column;
-import laconic.node.Row;
 import laconic.script.process.PythonScripts;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -48,46 +42,6 @@ class ProgramsTest {
         String out = classes.resolve("run").toString();
         assertThat(outputOf("OldUser", PROGRAMS.resolve("e.conf").toString(), out))
                 .startsWith(expected("OldUser"));
-    }
-
-    @Test
-    void rowsHaveTheirComponents() throws IOException, InterruptedException {
-        assertThat(outputOf("OldRows", PROGRAMS.resolve("half.conf").toString()))
-                .isEqualTo(expected("OldRows"));
-    }
-
-    /** A row of numbers that all differ, in the order of its old components. */
-    @Test
-    @SuppressWarnings("deprecation")
-    void aRowIsMadeOfItsComponents() {
-        Row.Membership peers = new Row.Membership(18, 19, 20, 21);
-        Row row = new Row(1, 2_000_000_000L, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, peers);
-
-        assertThat(Column.ALL.subList(0, 21))
-                .allSatisfy(column -> assertThat(row.get(column)).isEqualTo(column.ordinal() + 1));
-        assertThat(row.accuracy()).isEqualTo(6);
-        assertThat(row.wireBytes()).isEqualTo(12);
-        assertThat(row.participants()).isEqualTo(13);
-        assertThat(row.responders()).isEqualTo(14);
-        assertThat(row.membership()).isEqualTo(peers);
-        assertThat(new Row().membership()).isEqualTo(Row.Membership.NONE);
-    }
-
-    @Test
-    @SuppressWarnings("deprecation")
-    void aCompressorSaysItsBias() throws Exception {
-        try (URLClassLoader loader =
-                new URLClassLoader(new URL[] {classes.toUri().toURL()})) {
-            Class<?> type = loader.loadClass("OldCompressor");
-            var order = type.getDeclaredField("ORDER");
-            var constructor = type.getDeclaredConstructor();
-            order.setAccessible(true);
-            constructor.setAccessible(true);
-
-            assertThat(((Key<?>) order.get(null)).kind().allowed()).isEqualTo("one of first, last");
-            assertThat(((Compressor) constructor.newInstance()).bias(9).delta3())
-                    .isEqualTo(2);
-        }
     }
 
     /** A server's worker is never ahead of its last exchange, so any bound is met. */
