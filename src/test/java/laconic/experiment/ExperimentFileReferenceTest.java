@@ -98,7 +98,7 @@ class ExperimentFileReferenceTest {
                 .replaceFirst("(`local.steps` .*)required \\|", "$1required in `local`; 16 or auto for a script |")
                 .replaceFirst(
                         " \\| (rounds between evaluations); for a script by default auto, which (.*) \\|",
-                        "; for a script auto | $1; [auto](training-loop.md#when-a-run-evaluates) $2 |");
+                        "; for a script auto | $1; [auto](validation.md#when-a-run-evaluates) $2 |");
         renewed = replaced(renewed, "reading", merged(table(DataSource.READING)));
         for (Catalogue.Section section : Catalogue.Section.values()) {
             if (section != Catalogue.Section.PRESETS) { // A preset has no keys of its own. The guide compares them.
