@@ -9,7 +9,6 @@ import java.util.function.Consumer;
 import laconic.job.election.ReplicatedEntry;
 import laconic.job.election.Role;
 import laconic.job.election.Standing;
-import laconic.node.DismissalCause;
 import laconic.store.RunRecord;
 
 /**
@@ -17,6 +16,7 @@ import laconic.store.RunRecord;
  * command. It has a {@link Term} while the election makes it the leader.
  *
  * <p>A child that throws ends the command, after the workers' checkpoint. A standby then takes over. Only the {@link Mirror} may fail alone.
+ * {@link Safekeeping} has the children that keep copies of the run, and {@link ReasonsToEnd} decides the exit code.
  */
 public final class Machine implements StateMachine<Machine.Event> {
 
@@ -118,12 +118,11 @@ public final class Machine implements StateMachine<Machine.Event> {
     private final MachinePort port;
     private final Terminal terminal;
     private final ElectionNews news;
+    private final Safekeeping safekeeping;
+    private final ReasonsToEnd reasons = new ReasonsToEnd();
     private final Consumer<Ending> exit;
 
     private Consumer<Voting.Event> voting = event -> {};
-    private Optional<Consumer<Backup.Event>> backup = Optional.empty();
-    private Optional<Consumer<Delivery.Event>> delivery = Optional.empty();
-    private Optional<Consumer<Mirror.Event>> mirror = Optional.empty();
 
     /** Present from their start to their end. */
     private Optional<Consumer<Workers.Event>> workers = Optional.empty();
@@ -136,7 +135,6 @@ public final class Machine implements StateMachine<Machine.Event> {
     private SharedProgress progress;
     private boolean isAdmitted;
     private boolean hasJoined;
-    private boolean isSignalled;
     private boolean hasGivenUp;
     private boolean hasHandedOver;
     private boolean isTermEnding;
@@ -148,15 +146,6 @@ public final class Machine implements StateMachine<Machine.Event> {
     private long announcements;
     private long joinedTerm;
 
-    /** The first reason to end. A leader's term goes on in spite of it. */
-    private Optional<Ending> dismissal = Optional.empty();
-
-    /** The leader's own words on a finished run. The election's entry comes sooner, but has only the exit code. */
-    private Optional<Ending> verdict = Optional.empty();
-
-    private Optional<Ending> workersEnd = Optional.empty();
-    private Optional<Ending> termEnd = Optional.empty();
-
     /** @param exit gets the command's exit code, with a reason that its user has not read yet */
     public Machine(Host<Event> host, Job job, MachinePort port, Consumer<Ending> exit) {
         this.host = host;
@@ -167,6 +156,7 @@ public final class Machine implements StateMachine<Machine.Event> {
         lasting = new Steps(host);
         terminal = port.terminal();
         news = new ElectionNews(job.addresses(), job.members().min(), terminal::notice);
+        safekeeping = new Safekeeping(host, job, port, terminal, this::onFailure);
     }
 
     @Override
@@ -176,31 +166,13 @@ public final class Machine implements StateMachine<Machine.Event> {
         standing = Standing.before(job.machine(), job.trains(), stored);
         heardLeader = host.now();
         progress = new SharedProgress(host.now());
-        delivery = port.keeper()
-                .map(keeper -> host.spawn(
-                        "delivery",
-                        child -> new Delivery(child, job, keeper, terminal),
-                        failure -> onFailure(failure, () -> delivery = Optional.empty())));
+        safekeeping.startDelivery();
         if (copy.state().isOver()) {
             repeatEnd(stored);
             return;
         }
-        voting = host.spawn(
-                "voting",
-                child -> new Voting(child, job, port.voting(), host::tell),
-                failure -> onFailure(failure, () -> {}));
-        backup = port.keeper()
-                .map(keeper -> host.spawn(
-                        "backup",
-                        child -> new Backup(child, job, keeper, terminal, host::tell),
-                        failure -> onFailure(failure, () -> backup = Optional.empty())));
-        mirror = port.mirror()
-                .map(copies ->
-                        host.spawn("mirror", child -> new Mirror(child, job, copies, backup.isPresent()), failure -> {
-                            mirror = Optional.empty();
-                            terminal.notice("warning: this machine no longer copies the run's files: "
-                                    + Failure.of(failure).getMessage());
-                        }));
+        voting = host.spawn("voting", child -> new Voting(child, job, port.voting(), host::tell), this::onFailure);
+        safekeeping.startBackupAndMirror();
         lasting.then(lasting.watch(port.admission()), admitted -> onAdmitted(), failure -> dismiss(failure.ending()));
         lasting.every(TICK, this::review);
     }
@@ -208,12 +180,12 @@ public final class Machine implements StateMachine<Machine.Event> {
     /** The command was typed again after the run's end. The keeper may still lack this machine's files. */
     private void repeatEnd(ReplicatedEntry stored) {
         if (copy.hasBegun() && !port.isOfRun(copy)) {
-            dismissal = Optional.of(otherCommand());
-            delivery = Optional.empty();
+            reasons.onDismissal(otherCommand());
+            safekeeping.withholdDelivery();
         } else {
             terminal.notice("nothing is trained: this invitation's run has finished, with its result in " + copy.where()
                     + "; " + Job.ANOTHER_RUN);
-            dismissal = Optional.of(Ending.finished(copy.exitCode()));
+            reasons.onDismissal(Ending.finished(copy.exitCode()));
         }
         deliver(stored.version().leader().equals(job.machine()));
     }
@@ -229,7 +201,7 @@ public final class Machine implements StateMachine<Machine.Event> {
             case Observed observed -> onStanding(observed.standing());
             case Signalled signal -> onSignal(signal.patience());
             case Dismissed dismissed -> {
-                verdict = verdict.or(() -> Optional.of(dismissed.why()).filter(Ending::isFinished));
+                reasons.onVerdict(dismissed.why());
                 dismiss(dismissed.why());
             }
             case Excluded excluded -> abort(excluded.why());
@@ -243,7 +215,7 @@ public final class Machine implements StateMachine<Machine.Event> {
                 terminal.notice("warning: this machine's state folder hangs, so the machine cannot vote");
                 tellTerm(new Term.VotesBlocked());
             }
-            case Hosting hosting -> backup.ifPresent(each -> each.accept(new Backup.Hosting(hosting.hasOwnData())));
+            case Hosting hosting -> safekeeping.onHosting(hosting.hasOwnData());
             case Crashed _ -> {
                 voting.accept(new Voting.Crash());
                 tellWorkers(new Workers.Crashed());
@@ -256,7 +228,7 @@ public final class Machine implements StateMachine<Machine.Event> {
             case TermEnding ending -> isTermEnding = ending.whether();
             case TermEnded ended -> {
                 term = Optional.empty();
-                termEnd = Optional.of(ended.why());
+                reasons.onTermEnded(ended.why());
                 doesDirectoryHang = ended.doesDirectoryHang();
                 end(ended.why());
             }
@@ -275,8 +247,7 @@ public final class Machine implements StateMachine<Machine.Event> {
         standing = next;
         copy = RunCopy.of(next.entry());
         tellTerm(new Term.Observed(next));
-        backup.ifPresent(each -> each.accept(new Backup.Observed(next)));
-        mirror.ifPresent(each -> each.accept(new Mirror.Observed(next)));
+        safekeeping.onStanding(next);
         if (standing.hearsLeader()
                 && standing.entry().version().term() == standing.term()
                 && standing.term() != joinedTerm) {
@@ -298,11 +269,11 @@ public final class Machine implements StateMachine<Machine.Event> {
         }
         announcements = announced;
         port.follow(standing, copy);
-        if (!job.hasFixedLeader()) {
-            dismissal = dismissal.or(this::reasonToEnd);
+        if (!job.hasFixedLeader() && reasons.dismissal().isEmpty()) {
+            reasonToEnd().ifPresent(reasons::onDismissal);
         }
-        if (phases.is(Phase.FOLLOWING) && dismissal.isPresent()) {
-            end(dismissal.get());
+        if (phases.is(Phase.FOLLOWING) && reasons.dismissal().isPresent()) {
+            end(reasons.dismissal().get());
         } else if (phases.is(Phase.FOLLOWING) && standing.role() == Role.LEADER && term.isEmpty()) {
             lead();
         }
@@ -311,7 +282,7 @@ public final class Machine implements StateMachine<Machine.Event> {
                     .ifPresent(line -> voting.accept(new Voting.ShareProgress(standing.term(), line)));
         }
         boolean takesPart = phases.is(Phase.FOLLOWING) || phases.is(Phase.LEADING);
-        if (takesPart && dismissal.isEmpty() && !job.hasFixedLeader()) {
+        if (takesPart && reasons.dismissal().isEmpty() && !job.hasFixedLeader()) {
             news.update(standing, copy, host.now());
         }
     }
@@ -334,14 +305,13 @@ public final class Machine implements StateMachine<Machine.Event> {
     }
 
     private void dismiss(Ending why) {
-        dismissal = dismissal.or(() -> Optional.of(why));
+        reasons.onDismissal(why);
         if (phases.is(Phase.ENDING)) { // A handover that nobody takes need not wait.
             tellWorkers(new Workers.Dismiss(why));
         }
         review();
     }
 
-    /** A leader that trains fetches the keeper's checkpoint for all. Under any other leader, each machine does so before its workers start. */
     private void onAdmitted() {
         isAdmitted = true;
         if (!job.trains()) {
@@ -350,12 +320,9 @@ public final class Machine implements StateMachine<Machine.Event> {
         BooleanSupplier knowsLeader =
                 () -> standing.role() == Role.LEADER || standing.hearsLeader() && copy.term() == standing.term();
         lasting.supervise(lasting.until(
-                        () -> backup.isEmpty() || knowsLeader.getAsBoolean(),
+                        () -> safekeeping.backup().isEmpty() || knowsLeader.getAsBoolean(),
                         job.waits().join())
-                .thenCompose(isKnown -> backup.filter(each ->
-                                standing.role() != Role.LEADER && copy.hasBegun() && !FileDuty.isWithLeader(standing))
-                        .map(each -> lasting.<Void, Backup.Event>ask(each, answer -> new Backup.Supply(copy, answer)))
-                        .orElseGet(Steps::done))
+                .thenCompose(isKnown -> safekeeping.supplyWorkers(lasting, standing, copy))
                 .thenRun(this::startWorkers));
     }
 
@@ -364,9 +331,10 @@ public final class Machine implements StateMachine<Machine.Event> {
             WorkersPort member = port.workers(host::tell);
             boolean isFirst = job.hasFixedLeader() && phases.is(Phase.LEADING);
             workers = Optional.of(host.spawn(
-                    "workers",
-                    child -> new Workers(child, job, isFirst, member, terminal, host::tell),
-                    failure -> onFailure(failure, () -> workers = Optional.empty())));
+                    "workers", child -> new Workers(child, job, isFirst, member, terminal, host::tell), failure -> {
+                        workers = Optional.empty();
+                        onFailure(failure);
+                    }));
         }
     }
 
@@ -379,8 +347,8 @@ public final class Machine implements StateMachine<Machine.Event> {
 
     private void onWorkersEnded(Ending why) {
         workers = Optional.empty();
-        workersEnd = Optional.of(why);
-        if (!isSignalled) {
+        reasons.onWorkersEnded(why);
+        if (!reasons.isSignalled()) {
             dismiss(why);
         }
     }
@@ -415,13 +383,16 @@ public final class Machine implements StateMachine<Machine.Event> {
         }
         phases.enter(Phase.LEADING);
         Standing elected = standing;
-        Term.Siblings siblings = new Term.Siblings(host::tell, voting, backup, delivery);
+        Term.Siblings siblings = new Term.Siblings(host::tell, voting, safekeeping.backup(), safekeeping.delivery());
         term = Optional.of(new OwnTerm(
                 elected.term(),
                 host.spawn(
                         "term-" + elected.term(),
                         child -> new Term(child, job, elected, port.server(elected, child::tell), siblings, terminal),
-                        failure -> onFailure(failure, () -> term = Optional.empty()))));
+                        failure -> {
+                            term = Optional.empty();
+                            onFailure(failure);
+                        })));
     }
 
     /** Until the term has closed, this machine could not begin another. */
@@ -446,11 +417,11 @@ public final class Machine implements StateMachine<Machine.Event> {
     }
 
     private void onSignal(Duration patience) {
-        if (isSignalled) {
+        if (reasons.isSignalled()) {
             return;
         }
-        isSignalled = true;
-        delivery.ifPresent(each -> each.accept(new Delivery.Hurry()));
+        reasons.onSignal();
+        safekeeping.onSignal();
         if (phases.is(Phase.FOLLOWING)) {
             end(Ending.unfinished(""));
         } else if (phases.is(Phase.LEADING)) {
@@ -481,9 +452,8 @@ public final class Machine implements StateMachine<Machine.Event> {
                 .thenCompose(left -> steps.pause(Mirror.LAST_PASS));
     }
 
-    /** @param forget drops the child that has failed */
-    private void onFailure(Throwable thrown, Runnable forget) {
-        forget.run();
+    /** A child has thrown, and has ended. */
+    private void onFailure(Throwable thrown) {
         Failure failure = Failure.of(thrown);
         terminal.error(failure);
         if (phases.is(Phase.DELIVERING)) {
@@ -495,7 +465,7 @@ public final class Machine implements StateMachine<Machine.Event> {
 
     /** Ends the command, also of a leader. */
     private void abort(Ending why) {
-        dismissal = dismissal.or(() -> Optional.of(why));
+        reasons.onDismissal(why);
         tellTerm(job.hasFixedLeader() ? new Term.Stop() : new Term.Yield());
         if (phases.is(Phase.FOLLOWING) || term.isEmpty() || !job.hasFixedLeader()) {
             end(why);
@@ -508,8 +478,7 @@ public final class Machine implements StateMachine<Machine.Event> {
         }
         Steps steps = phases.enter(Phase.ENDING);
         voting.accept(new Voting.Leave());
-        boolean departs = isSignalled && termEnd.isEmpty() && dismissal.isEmpty();
-        tellWorkers(departs ? new Workers.Leave(!hasHandedOver) : new Workers.Dismiss(why));
+        tellWorkers(reasons.isDeparture() ? new Workers.Leave(!hasHandedOver) : new Workers.Dismiss(why));
         steps.supervise(awaitSuccessor()
                 .thenCompose(awaited -> steps.untilAfterLongCalls(
                         () -> workers.isEmpty(), 4, job.timeouts().checkpoint()))
@@ -517,12 +486,13 @@ public final class Machine implements StateMachine<Machine.Event> {
                         () -> term.isEmpty() || hasGivenUp, job.timeouts().shutdown()))
                 .thenCompose(closed -> steps.pause(LAST_MESSAGES))
                 .thenRun(() -> {
-                    if (copy.state().isOver() && termEnd.isEmpty()) {
+                    if (copy.state().isOver() && !reasons.hasTermEnded()) {
                         terminal.notice("the run has ended; its result is in " + copy.where());
                     }
                     // Only a finished run's result is worth the wait for a disk that hangs.
-                    deliver(termEnd.isPresent()
-                            && (!doesDirectoryHang || lastCopy().state().isOver()));
+                    deliver(reasons.hasTermEnded()
+                            && (!doesDirectoryHang
+                                    || reasons.lastCopy(copy).state().isOver()));
                 }));
     }
 
@@ -542,51 +512,21 @@ public final class Machine implements StateMachine<Machine.Event> {
     /** @param hasLed whether this machine has the run directory */
     private void deliver(boolean hasLed) {
         Steps steps = phases.enter(Phase.DELIVERING);
-        RunCopy last = lastCopy();
-        boolean othersGoOn = isSignalled && !last.hasEnded() && FileDuty.isWithLeader(standing);
-        CompletableFuture<Void> lastBackup = backup.filter(each -> !last.state().isOver() && !othersGoOn)
-                .map(each -> steps.<Void, Backup.Event>ask(each, Backup.SendLast::new))
-                .orElseGet(Steps::done);
-        CompletableFuture<Void> discarded = mirror.filter(each -> last.state().isOver())
-                .map(each -> steps.<Void, Mirror.Event>ask(each, Mirror.Discard::new))
-                .orElseGet(Steps::done);
-        steps.supervise(CompletableFuture.allOf(lastBackup, discarded)
-                .thenCompose(sent -> delivery.filter(each -> last.hasBegun() && (last.hasEnded() || !isSignalled))
-                        .map(each -> steps.<Boolean, Delivery.Event>ask(
-                                each, answer -> new Delivery.Conclude(last, hasLed, answer)))
-                        .orElse(Steps.done(true)))
+        RunCopy last = reasons.lastCopy(copy);
+        steps.supervise(safekeeping
+                .conclude(steps, standing, last, hasLed)
                 .thenCompose(isComplete -> steps.until(
                                 this::mayVanish, job.timeouts().handover())
                         .thenRun(() -> finish(
                                 isComplete || !last.state().isOver()
-                                        ? result()
+                                        ? reasons.result()
                                         : Ending.unfinished(
                                                 "the run has finished, but the keeper lacks this machine's files")))));
     }
 
-    /** A machine may be told that the run has finished, and yet have missed that entry. */
-    private RunCopy lastCopy() {
-        return result().cause() == DismissalCause.FINISHED && !copy.state().isOver()
-                ? copy.with(RunRecord.State.FINISHED, result().exitCode(), copy.server())
-                : copy;
-    }
-
     /** A machine that leaves still votes until the others can do without it. */
     private boolean mayVanish() {
-        return !isSignalled
-                || !standing.hearsLeader()
-                || !standing.isNeeded()
-                || dismissal.isPresent()
-                || termEnd.isPresent();
-    }
-
-    /** A leader has told its user why the run has ended. */
-    private Ending result() {
-        if (termEnd.isPresent() || isSignalled) {
-            return termEnd.orElse(Ending.unfinished("")).withoutReason();
-        }
-        Ending own = workersEnd.or(() -> dismissal).orElseThrow();
-        return own.isFinished() ? verdict.orElse(own) : own;
+        return !reasons.isDeparture() || !standing.hearsLeader() || !standing.isNeeded();
     }
 
     private void finish(Ending result) {
