@@ -2,6 +2,7 @@ package laconic.job;
 
 import java.time.Duration;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 
 /** Tells whether a leader can still work. Its disk must take a small write every few seconds, and no write of its results may hang. */
@@ -20,6 +21,7 @@ final class Health {
     private CompletableFuture<Optional<Obstacle>> probe = Steps.done(Optional.empty());
     private long probed;
     private boolean isOverdue;
+    private OptionalLong awaitedSince = OptionalLong.empty();
 
     Health(Host<?> host, Steps steps, ServerPort server, Duration timeout) {
         this.host = host;
@@ -47,6 +49,23 @@ final class Health {
     CompletableFuture<Optional<Obstacle>> checkAtOnce() {
         return steps.call("write to its run directory", timeout, server.probeDisk())
                 .handle((written, failure) -> refusal(failure));
+    }
+
+    /** A write hangs, and the run waits for it, because no standby is there. */
+    void beginWait() {
+        awaitedSince = OptionalLong.of(host.now());
+    }
+
+    void endWait() {
+        awaitedSince = OptionalLong.empty();
+    }
+
+    boolean isAwaited() {
+        return awaitedSince.isPresent();
+    }
+
+    boolean isAwaitedFor(Duration time) {
+        return isAwaited() && host.now() - awaitedSince.getAsLong() >= time.toNanos();
     }
 
     Obstacle hanging(String place) {

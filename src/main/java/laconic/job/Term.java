@@ -1,22 +1,19 @@
 package laconic.job;
 
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import laconic.job.election.Standing;
-import laconic.node.DismissalCause;
-import laconic.node.event.Wording;
 import laconic.process.ExitCodes;
-import laconic.script.message.KeptAtStop;
-import laconic.store.RunRecord;
 
-/** One term of a leader. It runs the server, has the hub's states committed, and ends the run for all machines, or leaves it to a successor. */
+/**
+ * One term of a leader. It runs the server, and decides when the run ends for all machines, or goes to a successor. {@link Proposals} has the
+ * hub's states committed, and {@link StopRequests} has the commands {@code laconic stop} that wait.
+ */
 public final class Term implements StateMachine<Term.Event> {
 
     public sealed interface Event {}
@@ -67,7 +64,7 @@ public final class Term implements StateMachine<Term.Event> {
         /** See {@link Start}. */
         STARTING,
         SERVING,
-        /** The run has come to its end, or has failed. */
+        /** The run has come to its end, or has failed. See {@link Conclusion}. */
         ENDING,
         /** A signal or {@code laconic stop} ends the run early. */
         STOPPING,
@@ -106,8 +103,6 @@ public final class Term implements StateMachine<Term.Event> {
             Optional<Consumer<Backup.Event>> backup,
             Optional<Consumer<Delivery.Event>> delivery) {}
 
-    private static final String WRITE_CHECKPOINT = "have a checkpoint written";
-
     private final Host<Event> host;
     private final Phases<Phase> phases;
 
@@ -122,36 +117,13 @@ public final class Term implements StateMachine<Term.Event> {
     private final Terminal terminal;
     private final Health health;
     private final RefusedMachines refused;
-    private final List<CompletableFuture<Stopped>> stopRequests = new ArrayList<>();
+    private final Proposals proposals;
+    private final StopRequests stopRequests;
+    private final Conclusion conclusion;
 
     private Standing standing;
-
-    /** The newest copy that this leader has proposed. */
-    private RunCopy copy;
-
-    private boolean isMovable;
-
-    /** Empty until the server has made the run. */
-    private Optional<Assembled> run = Optional.empty();
-
-    private long checkpointRound;
     private boolean lacksFirstWorker;
     private boolean isToldToStop;
-    private boolean isTryingCheckpoint;
-    private boolean lacksBackup;
-
-    /** Whether {@code laconic stop} has ended the run. It is decided once, so that the advice and the keeper's status agree. */
-    private boolean isByOwner;
-
-    private boolean hasProposedEnd;
-    private OptionalLong blockedSince = OptionalLong.empty();
-
-    /** Gives up the last {@link #attempt} that has the long time-out. */
-    private Consumer<Health.Obstacle> giveUpCall = obstacle -> {};
-
-    /** Whether the run directory hung at the last check of an end or a stop. */
-    private boolean hangsAtEnd;
-
     private boolean areVotesBlocked;
     private long listening;
 
@@ -168,17 +140,18 @@ public final class Term implements StateMachine<Term.Event> {
         standing = elected;
         number = elected.term();
         address = job.addresses().get(elected.self().place());
-        copy = RunCopy.of(elected.entry());
-        isMovable = elected.entry().isMovable();
+        proposals = new Proposals(lasting, job, elected, siblings.voting, () -> yieldLead(false));
+        stopRequests = new StopRequests(lasting, job, server);
+        conclusion = new Conclusion(job, number, server, siblings, proposals, health, this.terminal);
     }
 
     @Override
     public void start() {
         Steps steps = phases.steps();
         CompletableFuture<OptionalInt> prepared = new Succession(steps, job, server, siblings.backup, terminal)
-                .run(copy)
+                .run(proposals.copy())
                 .thenCompose(result -> {
-                    copy = result.copy();
+                    proposals.adopt(result.copy());
                     return steps.watch(announce(result.directory())).thenApply(leads -> result.remainingMembers());
                 });
         steps.then(prepared, this::startServer, this::onUnprepared);
@@ -188,19 +161,12 @@ public final class Term implements StateMachine<Term.Event> {
     public void on(Event event) {
         switch (event) {
             case Assembled assembled -> {
-                run = Optional.of(assembled);
-                isMovable = assembled.isMovable();
+                conclusion.onAssembled(assembled);
+                proposals.setMovable(assembled.isMovable());
             }
-            case Stored stored -> {
-                boolean isNews = isMovable || !copy.hasBegun() || copy.hasEnded();
-                CompletableFuture<Boolean> isCommitted =
-                        isNews ? commit(copy.with(RunRecord.State.BEGUN, 0, stored.server())) : Steps.done(true);
-                isCommitted.thenAccept(stored.isCommitted()::complete);
-            }
-            case Confirm confirm ->
-                (hasProposedEnd ? Steps.done(standing.leadsIn(number)) : commit(copy))
-                        .thenAccept(confirm.leads()::complete);
-            case Checkpointed written -> checkpointRound = Math.max(checkpointRound, written.round());
+            case Stored stored -> proposals.commitState(stored.server()).thenAccept(stored.isCommitted()::complete);
+            case Confirm confirm -> proposals.confirm(standing).thenAccept(confirm.leads()::complete);
+            case Checkpointed written -> conclusion.onCheckpoint(written.round());
             case Reachable reachable -> {
                 lacksFirstWorker = reachable.lacksFirstWorker();
                 keepWriter();
@@ -230,43 +196,20 @@ public final class Term implements StateMachine<Term.Event> {
         }
     }
 
-    /** Completes with whether every successor will begin with this copy, or with a later one. */
-    private CompletableFuture<Boolean> commit(RunCopy next) {
-        if (phases.is(Phase.YIELDING) || hasProposedEnd) {
-            return Steps.done(false);
-        }
-        copy = next;
-        if (job.hasFixedLeader()) {
-            return Steps.done(true);
-        }
-        CompletableFuture<Boolean> isCommitted =
-                lasting.ask(siblings.voting, answer -> new Voting.Commit(number, next.bytes(), isMovable, answer));
-        lasting.supervise(isCommitted.thenAccept(leads -> {
-            if (!leads) {
-                yieldLead(false);
-            }
-        }));
-        return isCommitted;
-    }
-
-    /** A hub that is slow to stop must not replace the run's end by a state of its own. */
-    private CompletableFuture<Boolean> commitEnd(RunCopy last) {
-        CompletableFuture<Boolean> isCommitted = commit(last);
-        hasProposedEnd = true;
-        return isCommitted;
-    }
-
     /** Tells all machines where the run's files are, and which machine writes the trainer's files. */
     private CompletableFuture<Boolean> announce(String directory) {
-        String writer = FileDuty.writer(standing, copy.writer(), lacksFirstWorker);
-        return commit(copy.at(number, address, directory, writer).running(job.code()));
+        return proposals.commit(
+                proposals.copy().at(number, address, directory, writer()).running(job.code()));
+    }
+
+    private String writer() {
+        return FileDuty.writer(standing, proposals.copy().writer(), lacksFirstWorker);
     }
 
     private void keepWriter() {
         boolean hasAnnounced = phases.is(Phase.STARTING) || phases.is(Phase.SERVING);
-        if (hasAnnounced
-                && !FileDuty.writer(standing, copy.writer(), lacksFirstWorker).equals(copy.writer())) {
-            announce(copy.directory());
+        if (hasAnnounced && !writer().equals(proposals.copy().writer())) {
+            announce(proposals.copy().directory());
         }
     }
 
@@ -274,7 +217,7 @@ public final class Term implements StateMachine<Term.Event> {
         if (!phases.is(Phase.STARTING) && !phases.is(Phase.SERVING)) {
             return Steps.done(false);
         }
-        if (!copy.removed().contains(name)) {
+        if (!proposals.copy().removed().contains(name)) {
             terminal.notice(name + " is removed: laconic remove revokes its token");
         }
         CompletableFuture<Boolean> isKept = siblings.backup
@@ -283,7 +226,8 @@ public final class Term implements StateMachine<Term.Event> {
                 .orElse(Steps.done(true));
         CompletableFuture<Void> revoked =
                 lasting.call("store a removal", job.timeouts().disk(), server.revoke(name));
-        return commit(copy.removing(List.of(name)))
+        return proposals
+                .commit(proposals.copy().removing(List.of(name)))
                 .thenCombine(revoked, (isCommitted, done) -> isCommitted)
                 .thenCombine(isKept, Boolean::logicalAnd)
                 .exceptionally(failure -> {
@@ -300,13 +244,13 @@ public final class Term implements StateMachine<Term.Event> {
             return;
         }
         terminal.error(failure);
-        if (why.exitCode() == ExitCodes.BAD_INPUT && !copy.hasBegun()) {
+        if (why.exitCode() == ExitCodes.BAD_INPUT && !proposals.copy().hasBegun()) {
             // Further lines list this machine's other runs, which are nobody else's business.
             String reason = why.reason().lines().findFirst().orElse("");
             siblings.voting.accept(
                     new Voting.DismissAll(number, Ending.badInput("the leader cannot begin the run: " + reason)));
         }
-        close(why, "");
+        close(new Conclusion.Result(why, ""));
     }
 
     private void startServer(OptionalInt remainingMembers) {
@@ -317,7 +261,7 @@ public final class Term implements StateMachine<Term.Event> {
             if (phases.mayEnter(Phase.ENDING)) {
                 onHealth(health.check());
             } else if (phases.is(Phase.ENDING) || phases.is(Phase.STOPPING)) {
-                onHealthAtEnd(health.check());
+                conclusion.checkDisk();
             }
         });
         steps.then(
@@ -396,25 +340,18 @@ public final class Term implements StateMachine<Term.Event> {
         if (obstacle.isPresent() && hasStandby()) {
             giveUp(obstacle.get().sentence());
         } else if (obstacle.filter(Health.Obstacle::hangs).isEmpty()) {
-            blockedSince = OptionalLong.empty();
-        } else if (blockedSince.isEmpty()) {
-            blockedSince = OptionalLong.of(host.now());
+            health.endWait();
+        } else if (!health.isAwaited()) {
+            health.beginWait();
             terminal.notice("warning: this machine cannot work as the leader: "
                     + obstacle.get().sentence() + "; no standby is there, so the run waits up to " + timeout.toSeconds()
                     + " s");
-        } else if (host.now() - blockedSince.getAsLong() >= timeout.toNanos() && phases.mayEnter(Phase.ENDING)) {
+        } else if (health.isAwaitedFor(timeout) && phases.mayEnter(Phase.ENDING)) {
             Failure failure = Failure.shared(Ending.unfinished(
                     "the leader cannot work: " + obstacle.get().sentence()));
             terminal.error(failure);
             end(failure.forOthers(), Steps.done(true));
         }
-    }
-
-    /** No standby can take over an end or a stop. So the term only waits less for a disk that hangs. */
-    private void onHealthAtEnd(Optional<Health.Obstacle> obstacle) {
-        Optional<Health.Obstacle> hanging = obstacle.filter(Health.Obstacle::hangs);
-        hangsAtEnd = hanging.isPresent();
-        hanging.ifPresent(giveUpCall);
     }
 
     private void giveUp(String obstacle) {
@@ -428,8 +365,9 @@ public final class Term implements StateMachine<Term.Event> {
     private void yieldLead(boolean hasGivenUp) {
         if (phases.mayEnter(Phase.YIELDING)) {
             Steps steps = phases.enter(Phase.YIELDING);
+            proposals.onYield();
             siblings.machine.accept(new Machine.TermYielded(hasGivenUp));
-            stopRequests.forEach(each -> each.completeExceptionally(notReady()));
+            stopRequests.fail(notReady());
             server.abandon();
             steps.supervise(
                     steps.watch(server.close()).exceptionally(failure -> null).thenRun(() -> {
@@ -443,13 +381,8 @@ public final class Term implements StateMachine<Term.Event> {
         Steps steps = phases.enter(Phase.ENDING);
         siblings.machine.accept(new Machine.TermEnding(true));
         steps.supervise(steps.watch(latecomers)
-                .thenCompose(come -> outcome(server.stopRun(end)))
-                .thenCompose(outcome -> dismissAll(outcome, end))
-                .thenRun(() -> close(
-                        end,
-                        end.exitCode() == ExitCodes.DONE
-                                ? "the run has finished meanwhile"
-                                : "the run was ending already")));
+                .thenCompose(come -> conclusion.end(steps, end))
+                .thenAccept(this::close));
     }
 
     private static Failure notReady() {
@@ -464,52 +397,25 @@ public final class Term implements StateMachine<Term.Event> {
         stopRequests.add(request.answer());
         if (request.isForced() || !phases.mayEnter(Phase.STOPPING)) {
             stopForOwner();
-        } else if (!isTryingCheckpoint) {
+        } else if (!stopRequests.isTryingCheckpoint()) {
             tryCheckpoint();
         }
     }
 
     /** The run serves on meanwhile, so it may also end, or get another leader. */
     private void tryCheckpoint() {
-        isTryingCheckpoint = true;
         siblings.machine.accept(new Machine.TermEnding(true));
-        lasting.supervise(lasting.longCall(WRITE_CHECKPOINT, job.timeouts().checkpoint(), server.tryCheckpoint())
-                .thenCompose(kept -> lasting.until(
-                                () -> !server.isFinishing(), job.timeouts().lastTurn())
-                        .thenApply(waited -> obstacleToStop(kept)))
-                .exceptionally(failure -> Optional.of(Failure.of(failure).getMessage()))
-                .thenAccept(obstacle -> {
-                    isTryingCheckpoint = false;
-                    if (phases.mayEnter(Phase.STOPPING) && !isToldToStop) {
-                        obstacle.ifPresentOrElse(this::refuseStop, this::stopForOwner);
-                    }
-                }));
-    }
-
-    private Optional<String> obstacleToStop(Optional<KeptAtStop> kept) {
-        if (server.isFinishing()) {
-            return Optional.of("it has taken its last step, and will end when its scripts have");
-        }
-        return switch (kept.orElse(null)) {
-            case KeptAtStop.Unwritable(String error) -> Optional.of("a checkpoint cannot be written (" + error + ")");
-            case null ->
-                Optional.of("the leader's LACONIC_STATE is empty, so nothing could continue it")
-                        .filter(any -> server.hasRun() && !server.isPersistent());
-            default -> Optional.empty();
-        };
+        lasting.supervise(stopRequests.tryCheckpoint().thenAccept(obstacle -> {
+            if (phases.mayEnter(Phase.STOPPING) && !isToldToStop) {
+                obstacle.ifPresentOrElse(this::refuseStop, this::stopForOwner);
+            }
+        }));
     }
 
     private void refuseStop(String obstacle) {
         siblings.machine.accept(new Machine.TermEnding(false));
         terminal.notice("warning: the run goes on in spite of laconic stop: " + obstacle);
-        answerStop(
-                "the run is not stopped, and goes on: " + obstacle + "; laconic stop --force stops it all the same",
-                Stopped.Result.REFUSED);
-    }
-
-    private void answerStop(String sentence, Stopped.Result result) {
-        stopRequests.forEach(each -> each.complete(new Stopped(sentence, result)));
-        stopRequests.clear();
+        stopRequests.refuse(obstacle);
     }
 
     private void stopForOwner() {
@@ -517,134 +423,26 @@ public final class Term implements StateMachine<Term.Event> {
         stop();
     }
 
-    /** A script writes the newest model to the run directory before it is ended. A run that has reached its end needs no stop. */
+    /** A run that has reached its end needs no stop. */
     private void stop() {
         isToldToStop = true;
         if (phases.is(Phase.PREPARING)) {
-            close(Ending.unfinished(""), "");
+            close(new Conclusion.Result(Ending.unfinished(""), ""));
         } else if (phases.mayEnter(Phase.STOPPING) && server.claimStop()) {
             Steps steps = phases.enter(Phase.STOPPING);
             siblings.machine.accept(new Machine.TermEnding(true));
-            steps.supervise(attempt(WRITE_CHECKPOINT, server.checkpointAll(), Optional.empty())
-                    .thenCompose(this::stopWith));
+            steps.supervise(conclusion.stop(steps, stopRequests::isAnyWaiting).thenAccept(this::close));
         }
     }
 
-    private CompletableFuture<Void> stopWith(Optional<KeptAtStop> kept) {
-        isByOwner = !stopRequests.isEmpty();
-        kept.map(KeptAtStop::sentence).ifPresent(terminal::notice);
-        boolean isWritten = kept.filter(KeptAtStop::isWritten).isPresent();
-        DismissalCause cause = isByOwner && isWritten ? DismissalCause.REQUESTED : DismissalCause.ofStop(isWritten);
-        String reason = (isByOwner ? "laconic stop has ended the run" : Wording.FIRST_STOPPED + ", and the run with it")
-                + kept.map(each -> "; " + each.sentenceForOthers()).orElse("");
-        Ending why = new Ending(ExitCodes.UNFINISHED, cause, reason + continuation());
-        return outcome(server.interruptRun(advice()))
-                .thenCompose(outcome -> dismissAll(outcome, why))
-                .thenRun(() -> close(why, "the run is stopped" + whatIsKept(kept) + continuation()));
-    }
-
-    /** Without a known checkpoint the server stores the model itself, or each machine writes the model that it holds. */
-    private String whatIsKept(Optional<KeptAtStop> kept) {
-        return switch (kept.orElse(null)) {
-            case KeptAtStop.Written(long step) -> ", and its checkpoint is written; it will go on from step " + step;
-            case null ->
-                !server.hasRun()
-                        ? " before its first step"
-                        : isMovable && server.isPersistent()
-                                ? "; each machine that has trained writes its own checkpoint"
-                                : "";
-            case KeptAtStop other -> "; " + other.sentence();
-        };
-    }
-
-    private String continuation() {
-        return server.hasRun() && server.isPersistent() ? "; " + advice() : "";
-    }
-
-    /** What continues the run. Only a stop that the keeper has recorded can be final. */
-    private String advice() {
-        if (!server.isPersistent()) {
-            return "this machine has stored no state, because LACONIC_STATE is empty";
-        }
-        return isByOwner && siblings.backup.isPresent() && !lacksBackup ? Backup.afterStop(job) : job.continuation();
-    }
-
-    private CompletableFuture<ServerPort.Outcome> outcome(CompletableFuture<ServerPort.Outcome> stopped) {
-        return attempt("stop its server", stopped, new ServerPort.Outcome(RunRecord.State.BEGUN, true));
-    }
-
-    /** The keeper gets the result before the others learn of the end. So a successor would make it again if this machine were lost now. */
-    private CompletableFuture<Void> dismissAll(ServerPort.Outcome outcome, Ending why) {
-        Steps steps = phases.steps();
-        RunCopy last = copy.with(outcome.state(), why.exitCode(), outcome.isKept() ? copy.server() : new byte[0]);
-        CompletableFuture<Boolean> delivered = siblings.delivery
-                .filter(delivery -> last.state().isOver())
-                .map(delivery ->
-                        steps.<Boolean, Delivery.Event>ask(delivery, answer -> new Delivery.SendRun(last, answer)))
-                .orElse(Steps.done(true));
-        return delivered
-                .thenCompose(
-                        sent -> steps.call("store the run's end", job.timeouts().checkpoint(), commitEnd(last)))
-                .exceptionally(late -> false)
-                .thenCompose(isCommitted -> {
-                    if (!isCommitted) {
-                        terminal.notice("warning: too few machines are left to store how the run has ended");
-                    }
-                    return secure(last, why);
-                })
-                .thenCompose(isSafe -> {
-                    lacksBackup = !isSafe;
-                    siblings.voting.accept(new Voting.DismissAll(number, why));
-                    return attempt("end its server", server.dismissMembers(why), null);
-                });
-    }
-
-    private CompletableFuture<Boolean> secure(RunCopy last, Ending why) {
-        if (last.state().isOver() || siblings.backup.isEmpty()) {
-            return Steps.done(true);
-        }
-        Backup.EarlyEnd end = new Backup.EarlyEnd(last, why, isByOwner, isMovable, run, checkpointRound);
-        return phases.steps().ask(siblings.backup.get(), answer -> new Backup.Secure(end, answer));
-    }
-
-    /** One failed call must not keep the other machines waiting. A disk that is known to hang gets less time. */
-    private <T> CompletableFuture<T> attempt(String task, CompletableFuture<T> work, T otherwise) {
-        boolean isBlocked = blockedSince.isPresent() || hangsAtEnd;
-        CompletableFuture<T> call = isBlocked
-                ? phases.steps().call(task, job.timeouts().disk(), work)
-                : phases.steps().longCall(task, job.timeouts().checkpoint(), work);
-        if (!isBlocked) {
-            giveUpCall = obstacle -> call.completeExceptionally(
-                    new Failure(Ending.unfinished("this machine could not " + task + ": " + obstacle.sentence())));
-        }
-        return call.exceptionally(failure -> {
-            terminal.notice("warning: " + Failure.of(failure).getMessage());
-            return otherwise;
-        });
-    }
-
-    /** @param answer for {@code laconic stop} */
-    private void close(Ending end, String answer) {
+    private void close(Conclusion.Result result) {
         Steps steps = phases.enter(Phase.CLOSING);
-        answerStop(
-                answer + whatTheKeeperCannotHave(), lacksBackup ? Stopped.Result.LACKS_BACKUP : Stopped.Result.STOPPED);
+        stopRequests.answer(conclusion.answer(result.answer()));
         steps.supervise(steps.call("release its run directory", job.timeouts().disk(), server.close())
                 .exceptionally(failure -> null)
                 .thenRun(() -> {
-                    siblings.machine.accept(new Machine.TermEnded(end, hangsAtEnd));
+                    siblings.machine.accept(new Machine.TermEnded(result.why(), conclusion.doesDirectoryHang()));
                     host.stop();
                 }));
-    }
-
-    private String whatTheKeeperCannotHave() {
-        if (siblings.backup.isEmpty() || run.isEmpty()) {
-            return "";
-        }
-        if (!isMovable) {
-            return "; the keeper takes only the checkpoints of a training loop with the automatic settings or --gossip";
-        }
-        return run.get().hasOwnData()
-                ? "; the keeper has no checkpoint of a site, so keep the machines' state folders"
-                : "";
     }
 }
