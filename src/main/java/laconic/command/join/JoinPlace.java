@@ -6,6 +6,7 @@ import laconic.command.launcher.Launcher;
 import laconic.experiment.BadInputException;
 import laconic.job.MemberRange;
 import laconic.job.setup.MachineName;
+import laconic.job.status.Contact;
 import laconic.network.ClusterException;
 import laconic.network.auth.Pass;
 import laconic.network.auth.Token;
@@ -155,6 +156,22 @@ final class JoinPlace {
 
     String name() {
         return name != null ? name : launcher().map(Launcher::machine).orElseGet(MachineName::ofHost);
+    }
+
+    /**
+     * Lets commands such as {@code laconic stop} find the run from this folder.
+     *
+     * @param key the file with the owner's key; null for none
+     */
+    void publishContact(Token ofRun, Path results, Path key, Integer port) {
+        new Contact(
+                        Path.of("").toAbsolutePath().toString(),
+                        results.toAbsolutePath().toString(),
+                        ofRun.text(),
+                        key == null ? null : key.toAbsolutePath().toString(),
+                        invitation.run(),
+                        port)
+                .publish();
     }
 
     /** Null unless this machine joins with a token. A token for one name gives this machine that name. */
