@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -78,16 +77,10 @@ public final class LocalServer implements ServerPort {
     /** As in {@link TermView}. */
     private volatile OptionalInt needed = OptionalInt.empty();
 
-    private volatile List<String> formerNames = List.of();
-
-    /** The machines that the last server has known. */
-    private volatile int formerCount;
+    private volatile FormerMachines former = FormerMachines.NONE;
 
     /** This machine's member, or its host; empty if it trains nothing. */
     private volatile List<String> own = List.of();
-
-    /** The members that the last server has known, if this term should wait for them. */
-    private volatile List<String> former = List.of();
 
     /** The last write into the run directory, after a stop or a loss of the lead. */
     private volatile CompletableFuture<Void> recorded = CompletableFuture.completedFuture(null);
@@ -125,7 +118,7 @@ public final class LocalServer implements ServerPort {
                 address,
                 state.map(each -> each.folder().path()),
                 needed.orElse(setup().asked().members().min()),
-                formerNames,
+                former.names(),
                 run.flatMap(ServedRun::hub).map(ClusterMember::liveRun).orElseGet(LiveRun::new),
                 run.flatMap(ServedRun::progress),
                 isEnding || line.isClosed()));
@@ -177,11 +170,13 @@ public final class LocalServer implements ServerPort {
             if (seat.invitation().isEmpty() && opened.folder().record().state() == RunRecord.State.STOPPED) {
                 members.markDismissed();
             }
-            formerCount = members.hosts();
             boolean mayGrow = setup().asked().members().grows()
                     && opened.folder().record().state() == RunRecord.State.BEGUN;
-            former = server.isPresent() || seat.invitation().isEmpty() && mayGrow ? members.endpoints() : List.of();
-            formerNames = RunDirectory.workerNames(opened.folder().path());
+            boolean areAwaited = server.isPresent() || seat.invitation().isEmpty() && mayGrow;
+            former = new FormerMachines(
+                    RunDirectory.workerNames(opened.folder().path()),
+                    members.hosts(),
+                    areAwaited ? members.endpoints() : List.of());
             line.open(
                     opened,
                     server.map(StoredServer::command).orElseGet(() -> RunChoice.portable(setup().experiment())));
@@ -199,18 +194,9 @@ public final class LocalServer implements ServerPort {
         return access.trainingMachines();
     }
 
-    /** As many new processes as there were members show that those have ended. */
     @Override
     public boolean lacksFormerMembers() {
-        return access.endpoint()
-                .filter(server -> {
-                    List<String> others = former.stream()
-                            .filter(each -> !each.equals(server.name()))
-                            .toList();
-                    return server.endpoints().size() < others.size()
-                            && Collections.disjoint(server.endpoints(), others);
-                })
-                .isPresent();
+        return access.endpoint().filter(former::areAwaitedAt).isPresent();
     }
 
     @Override
@@ -299,18 +285,9 @@ public final class LocalServer implements ServerPort {
 
     /** A restarted run does not wait for the machines that cannot return. A run of sites needs all of them, or {@code --continue}. */
     private OptionalInt withoutRemoved(JoinState opened) {
-        List<String> removed = access.removed();
-        int all = setup().asked().members().min();
-        // A removed name may never have joined, or another machine may have taken its place.
-        // A leader that was killed has written no names.
-        int known = formerNames.isEmpty()
-                ? formerCount
-                : (int) formerNames.stream()
-                        .filter(name -> !removed.contains(name))
-                        .count();
-        int remaining = Math.max(1, Math.max(known, all - removed.size()));
-        return remaining < all && opened.isResumed() && !opened.experiment().hasOwnData()
-                ? OptionalInt.of(remaining)
+        return opened.isResumed() && !opened.experiment().hasOwnData()
+                ? former.withoutRemoved(
+                        access.removed(), setup().asked().members().min())
                 : OptionalInt.empty();
     }
 
