@@ -22,7 +22,7 @@ enum Mutant {
     END_WITH_THE_FIRST_EXIT("script/hub/LoopHub.java", "CompletableFuture.allOf", "CompletableFuture.anyOf"),
     END_WITH_AN_EARLIER_MODEL(
             "script/hub/LoopHub.java", "modelRound = file.round();", "modelRound = file.round() - 1;"),
-    END_WITHOUT_THE_LAST_NOTES("script/hub/LoopHub.java", "board.answer(worker, answer.last(), nanos());", ""),
+    END_WITHOUT_THE_LAST_NOTES("script/hub/ScriptExits.java", "board.answer(worker, answer.last(), nanos);", ""),
     END_WITHOUT_THE_MISSED_STEPS(Target.END_OF_MAIN_JOB, "script/hub/LoopHub.java", "board.report(ended);", ""),
     DEALER_KEEPS_A_LOST_WORKERS_NUMBERS("script/deal/Dealer.java", "pool.addAll(numbers);", ""),
     DEALER_IGNORES_A_NEW_PROCESS("script/deal/Dealer.java", "        onLost(worker);\n", ""),

@@ -5,8 +5,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -31,7 +29,6 @@ import laconic.script.message.LoopRequest;
 import laconic.script.message.Note;
 import laconic.script.message.RemoteCalls;
 import laconic.script.message.RemotePeers;
-import laconic.script.message.ScriptExit;
 import laconic.script.message.StepModel;
 
 /**
@@ -58,6 +55,7 @@ public final class LoopHub extends NodeWrapper {
     private final MixingWatch mixing;
     private final BitSet reachable = new BitSet();
     private final ModelBeforeJump earlier;
+    private final PinnedModel pinned;
     private final boolean everyModel;
     private volatile BitSet restarting = new BitSet();
     private long rounds;
@@ -73,11 +71,6 @@ public final class LoopHub extends NodeWrapper {
 
     /** The model of a failed run without steps. It waits for the exit codes, because a refusal must write no model. */
     private Report.ModelFile unchanged;
-
-    /** Whether the run's model file is that of the pinned checkpoint; null without a pin. */
-    private volatile CompletableFuture<Boolean> pinnedFile;
-
-    private CompletableFuture<Boolean> pinnedMean = CompletableFuture.completedFuture(null);
 
     /** Whether the newest evaluation was of a worker's replica. */
     private boolean evaluatedReplica;
@@ -113,43 +106,55 @@ public final class LoopHub extends NodeWrapper {
                 worker -> files.fetch(worker, new LoopRequest.SoundModel()),
                 file -> host().report(file),
                 this::tell);
+        pinned = new PinnedModel(hub, sites, this::export, file -> host().report(file));
         if (hub instanceof LoopCoordinatorNode coordinator) {
             coordinator.connect(new RemotePeers(calls, spools), process);
         }
     }
 
     private Object answer(int worker, LoopRequest<?> request) {
-        if (request instanceof Note note) {
-            if (!reachable.get(worker)) {
-                // The cluster has removed this worker, but its link is back. No step of it would reach the model.
-                return null;
-            }
-            Long round = note.status().kept();
-            if (!round.equals(kept.put(worker, round)) && round > 0 && end == null) {
-                node.onCheckpoint(round, this);
-            }
-            Board answer = board.answer(worker, lacksModel(worker) ? note.withoutHands() : note, nanos());
-            if (end == null && !restarting.equals(board.restarting())) {
-                restarting = board.restarting();
-                node.onRestarting(restarting, this);
-            }
-            if (end == null) {
-                followPin();
-            }
-            return answer;
+        if (!(request instanceof LoopRequest.ToHub<?> own)) {
+            return null;
         }
-        if (request instanceof LoopRequest.WantMean it && node instanceof LoopCoordinatorNode peers) {
-            peers.wantMean(it.round());
-            return true;
+        return switch (own) {
+            case Note note -> onNote(worker, note);
+            case LoopRequest.WantMean(long round) -> {
+                if (node instanceof LoopCoordinatorNode peers) {
+                    peers.wantMean(round);
+                    yield true;
+                }
+                yield null;
+            }
+            case LoopRequest.Refuse(String reason) -> {
+                if (end == null) {
+                    refusal = new ScriptFailure(worker, reason);
+                    finish(new Report.Finished(Report.Outcome.FAILED, reason, new double[0]));
+                }
+                yield null;
+            }
+            case LoopRequest.FinalModel(boolean isFloat64) ->
+                end != null && end.ranges().length() > 0 ? RemoteCalls.model(0, end.ranges(), isFloat64) : null;
+        };
+    }
+
+    private Board onNote(int worker, Note note) {
+        if (!reachable.get(worker)) {
+            // The cluster has removed this worker, but its link is back. No step of it would reach the model.
+            return null;
         }
-        if (request instanceof LoopRequest.Refuse it && end == null) {
-            refusal = new ScriptFailure(worker, it.reason());
-            finish(new Report.Finished(Report.Outcome.FAILED, it.reason(), new double[0]));
+        Long round = note.status().kept();
+        if (!round.equals(kept.put(worker, round)) && round > 0 && end == null) {
+            node.onCheckpoint(round, this);
         }
-        boolean hasModel = end != null && end.ranges().length() > 0;
-        return request instanceof LoopRequest.FinalModel it && hasModel
-                ? RemoteCalls.model(0, end.ranges(), it.isFloat64())
-                : null;
+        Board answer = board.answer(worker, lacksModel(worker) ? note.withoutHands() : note, nanos());
+        if (end == null && !restarting.equals(board.restarting())) {
+            restarting = board.restarting();
+            node.onRestarting(restarting, this);
+        }
+        if (end == null) {
+            followPin();
+        }
+        return answer;
     }
 
     /** Such a worker stays lost to the dealer. Else its ledger would be newer than its replica, and both may be all that survives. */
@@ -164,37 +169,12 @@ public final class LoopHub extends NodeWrapper {
     /** A run fails before its last evaluation if it can, because the continued run may end in an earlier round. */
     private void followPin() {
         if (!sites.pins()) {
-            pinnedFile = null;
-        } else if (pinnedFile == null) {
-            pinnedFile = sites.isPinInherited()
-                    ? CompletableFuture.completedFuture(true)
-                    : exportPinned().thenApply(this::reportPinned);
+            pinned.release();
+        } else if (!pinned.exists()) {
+            pinned.pin(() -> rounds);
         } else if (sites.hasFailed()) {
             finish(withoutSite());
         }
-    }
-
-    /**
-     * Gossiping peers first take their mean, unless the run ends before that. They hold the mean until its file is here, because the next
-     * tick brings all steps that the scripts have taken without the site.
-     */
-    private CompletableFuture<Report.ModelFile> exportPinned() {
-        if (!(node instanceof LoopCoordinatorNode peers)) {
-            // The site that has left may never answer, and the others would train on meanwhile.
-            return export(sites.presentWorkers(), new LoopRequest.Export(0, 0));
-        }
-        pinnedMean = RemotePeers.future(peers.wantMean(0));
-        CompletableFuture<Report.ModelFile> file =
-                pinnedMean.thenCompose(taken -> export(peers.live(), new LoopRequest.Export(0, rounds)));
-        peers.holdMeanUntil(RemotePeers.reply(file));
-        return file;
-    }
-
-    private boolean reportPinned(Report.ModelFile file) {
-        if (file != null && pinnedFile != null) {
-            host().report(file);
-        }
-        return file != null;
     }
 
     private Report.Finished withoutSite() {
@@ -256,23 +236,26 @@ public final class LoopHub extends NodeWrapper {
     @Override
     public void report(Report report) {
         boolean isPinned = sites.pins() && sites.lack() != null;
-        if (report instanceof Report.Finished finished) {
-            finish(finished.outcome() == Report.Outcome.STOPPED && isPinned ? withoutSite() : finished);
-            return;
-        }
-        if (report instanceof Report.ModelFile && isPinned) {
-            return;
-        }
         switch (report) {
-            case Report.ModelFile file -> modelRound = file.round();
-            case Report.Evaluated evaluated -> meter.fill(evaluated.row());
+            case Report.Finished finished ->
+                finish(finished.outcome() == Report.Outcome.STOPPED && isPinned ? withoutSite() : finished);
+            case Report.ModelFile file -> {
+                if (!isPinned) {
+                    modelRound = file.round();
+                    host().report(file);
+                }
+            }
+            case Report.Evaluated evaluated -> {
+                meter.fill(evaluated.row());
+                host().report(evaluated);
+            }
             case Report.RoundClosed closed -> {
                 rounds = closed.round() + 1;
                 turnout.onRound(closed);
+                host().report(closed);
             }
-            default -> {}
+            case Report.Checkpointed _, Report.Incident _, Report.Script _ -> host().report(report);
         }
-        host().report(report);
     }
 
     private void finish(Report.Finished finished) {
@@ -290,16 +273,15 @@ public final class LoopHub extends NodeWrapper {
             turnout.warning(rounds).ifPresent(this::warn);
         }
         if (end.outcome() == Report.Outcome.STOPPED) {
-            pinnedFile = null;
+            pinned.release();
             mixing.warnIfApart();
             if (sites.lack() != null) {
                 warn(sites.lack() + ". The model may have forgotten these rows.");
             }
             boolean isKept = hasFinalModel() && node.keepModel(modelRound, this);
             endScripts(new LoopRequest.End(modelRound, evaluatedReplica, isKept));
-        } else if (pinnedFile != null) {
-            pinnedMean.complete(null);
-            pinnedFile.thenAccept(isWritten -> {
+        } else if (pinned.exists()) {
+            pinned.onEnd().thenAccept(isWritten -> {
                 if (!isWritten) {
                     warn("Only the checkpoint has the model that the run keeps: no worker could write its file.");
                 }
@@ -381,7 +363,7 @@ public final class LoopHub extends NodeWrapper {
 
     /** Before a stop: a worker's newest model; null for none, or if an earlier model is pinned. Any thread may call this. */
     public CompletableFuture<Report.ModelFile> newestModel() {
-        return isRunning() && pinnedFile == null
+        return isRunning() && !pinned.exists()
                 ? export(all(), new LoopRequest.Export(0, 0))
                 : CompletableFuture.completedFuture(null);
     }
@@ -405,80 +387,31 @@ public final class LoopHub extends NodeWrapper {
         List<CompletableFuture<LoopRequest.Ended>> exits = IntStream.range(0, plan.n())
                 .mapToObj(worker -> calls.call(worker, how))
                 .toList();
-        CompletableFuture.allOf(exits.toArray(CompletableFuture[]::new)).thenRun(() -> {
-            SortedMap<Integer, String> errors = new TreeMap<>();
-            for (int worker = 0; worker < plan.n(); worker++) {
-                conclude(worker, exits.get(worker).getNow(null), errors);
-            }
-            errors.keySet().stream()
-                    .filter(worker -> exits.get(worker).join().exit().code() == ScriptExit.REFUSED)
-                    .filter(worker -> end.hasFailed() && !meter.hasSteps())
-                    .findFirst()
-                    .map(worker -> new ScriptFailure(worker, errors.get(worker)).cause(errors))
-                    .ifPresentOrElse(
-                            it -> tell(new RunEvent.Refused(it.sentence(board.names()))),
-                            () -> Optional.ofNullable(unchanged).ifPresent(host()::report));
-            if (end.isDeserted()) {
-                board.onEnd();
-            }
-            if (end.outcome() == Report.Outcome.STOPPED && board.deals()) {
-                tell(board.lacking());
-            }
-            board.report(ended);
-            earlier.onEnd(end.outcome() == Report.Outcome.DIVERGED);
-            Optional.ofNullable(board.tally()).ifPresent(this::tell);
-            boolean failed = end.outcome() == Report.Outcome.STOPPED && !errors.isEmpty();
-            long present =
-                    exits.stream().filter(exit -> exit.getNow(null) != null).count();
-            failure(errors).ifPresent(it -> end = end.failed(it.cause(errors).sentence(board.names())));
-            if (isStopped.complete(false)) {
-                host().report(failed ? withError(errors) : withEarlyEnds(present));
-            }
-        });
+        CompletableFuture.allOf(exits.toArray(CompletableFuture[]::new))
+                .thenRun(() ->
+                        conclude(exits.stream().map(exit -> exit.getNow(null)).toList(), ended));
     }
 
-    /** Empty unless a script has made the run fail. */
-    private Optional<ScriptFailure> failure(Map<Integer, String> errors) {
-        return Optional.ofNullable(refusal)
-                .or(() -> errors.keySet().stream()
-                        .filter(worker -> end.hasFailed() && end.reason().contains(errors.get(worker)))
-                        .findFirst()
-                        .map(worker -> new ScriptFailure(worker, end.reason())));
-    }
-
-    private Report.Finished withError(SortedMap<Integer, String> errors) {
-        String error = "worker " + errors.firstKey() + ": " + errors.get(errors.firstKey());
-        return hasFinalModel() ? end.failedAfterTraining(error) : end.failed(error);
-    }
-
-    /** The run has ended early if all its scripts have. If only some have, the others have trained to the end, unless slices end with the first. */
-    private Report.Finished withEarlyEnds(long scripts) {
-        SortedMap<Integer, String> early = board.early();
-        if (early.isEmpty() || !end.isDeserted()) {
-            return end;
+    /** @param ended when the scripts were told to end */
+    private void conclude(List<LoopRequest.Ended> answers, long ended) {
+        ScriptExits exits = new ScriptExits(answers, board, this::warn);
+        exits.record(end, nanos(), (worker, exit) -> host().report(new Report.Script(worker, rounds, exit)));
+        exits.refusal()
+                .filter(any -> end.hasFailed() && !meter.hasSteps())
+                .ifPresentOrElse(
+                        this::tell, () -> Optional.ofNullable(unchanged).ifPresent(host()::report));
+        if (end.isDeserted()) {
+            board.onEnd();
         }
-        if (early.size() >= scripts || node instanceof SlicedHubNode && !board.deals()) {
-            return end.endedEarly(early.get(early.firstKey()));
+        if (end.outcome() == Report.Outcome.STOPPED && board.deals()) {
+            tell(board.lacking());
         }
-        early.forEach((worker, why) -> warn("Worker " + worker + " has ended before the others: " + why + "."));
-        return end;
-    }
-
-    private void conclude(int worker, LoopRequest.Ended answer, Map<Integer, String> errors) {
-        if (answer == null) {
-            if (end.outcome() == Report.Outcome.STOPPED
-                    && end.absent().stream().noneMatch(each -> each.node() == worker)) {
-                warn("Worker " + worker + " was missing at the end, and its script did not get the final model.");
-            }
-            return;
-        }
-        board.answer(worker, answer.last(), nanos());
-        ScriptExit exit = answer.exit();
-        if (exit.code() != 0) {
-            host().report(new Report.Script(worker, rounds, new RunEvent.Exit(exit.code(), exit.error())));
-        }
-        if (!exit.error().isEmpty()) {
-            errors.put(worker, exit.error());
+        board.report(ended);
+        earlier.onEnd(end.outcome() == Report.Outcome.DIVERGED);
+        Optional.ofNullable(board.tally()).ifPresent(this::tell);
+        end = exits.withCause(end, refusal);
+        if (isStopped.complete(false)) {
+            host().report(exits.result(end, hasFinalModel(), node instanceof SlicedHubNode && !board.deals()));
         }
     }
 
