@@ -21,7 +21,6 @@ import laconic.node.event.Logged;
 import laconic.node.event.RunEvent;
 import laconic.process.Work;
 import laconic.script.channel.DealChannel;
-import laconic.script.channel.ProcessException;
 import laconic.script.choice.Calibration;
 import laconic.script.choice.EarlierChoice;
 import laconic.script.choice.SettingsSchedule;
@@ -47,7 +46,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The {@link Loop} of a real script. It connects the script to its node, from {@link #joinRun} to {@link #end}, and passes each round on to
- * its parts: {@link RoundTimes}, {@link WholeModels}, {@link ReturnProgress} and {@link CommonStop}.
+ * its parts: {@link RoundTimes}, {@link WholeModels}, {@link ReturnProgress}, {@link ScriptRefusal} and {@link CommonStop}.
  */
 public final class TrainingLoop implements Loop {
 
@@ -74,6 +73,7 @@ public final class TrainingLoop implements Loop {
     private final ReturnProgress returning;
     private final Departure departure;
     private final CommonStop commonStop;
+    private final ScriptRefusal refusal;
 
     /** Completes at the first request for steps, or at the end. */
     private final CompletableFuture<Void> firstRound = new CompletableFuture<>();
@@ -84,7 +84,6 @@ public final class TrainingLoop implements Loop {
     private volatile double effectiveWorkers = Double.NaN;
     private volatile boolean hasLastState;
     private volatile boolean isEnding;
-    private volatile boolean doOthersTrain;
 
     /** The model from before the last series of jumps. Its export begins while the script still holds the jump's report. */
     private volatile CompletableFuture<Report.ModelFile> healthyModel = CompletableFuture.completedFuture(null);
@@ -108,6 +107,7 @@ public final class TrainingLoop implements Loop {
         returning = new ReturnProgress(worker, published);
         departure = new Departure(process, peers, times);
         commonStop = new CommonStop(published, peers, models, times, machine.workers());
+        refusal = new ScriptRefusal(script, machine, peers);
         script.requests.peers = scriptCalls::request;
         published.onFirstJump = () -> healthyModel = models.newestModel(0);
         ModelDescription model = machine.begun().join();
@@ -241,20 +241,7 @@ public final class TrainingLoop implements Loop {
 
     /** Why this machine cannot take part, although the others can; null if it can. Lines of the script's output may follow. */
     public String refusalOfScript() {
-        return errorOfSetUp().orElseGet(() -> isReturning() && !published.refusesRun ? script.errors.refusal() : null);
-    }
-
-    private Optional<String> errorOfSetUp() {
-        return Optional.of(script.errors)
-                .filter(any -> machine.leavesIfUnfit())
-                .map(errors -> published.hasStepped ? errors.ofMissingFile() : errors.ofSetUp(doOthersTrain))
-                .map(ProcessException::withOutput);
-    }
-
-    private void onFailure() {
-        if (machine.leavesIfUnfit() && !published.hasStepped) {
-            peers.first(new LoopRequest.HasStepped()).thenAccept(answer -> doOthersTrain |= answer != null);
-        }
+        return refusal.ofMachine(isReturning());
     }
 
     /** Whether a hub has told the script to end. Another hub can get nothing from it. */
@@ -284,7 +271,7 @@ public final class TrainingLoop implements Loop {
         commonStop.onRequest(steps);
         CompletableFuture<Map<String, Double>> answer = process.ask(request, x);
         answer.thenAccept(this::onReport).exceptionally(failure -> {
-            onFailure();
+            refusal.onFailure();
             return null;
         });
         if (steps.keeps() && published.checkpoints.begun() != null) {
@@ -341,9 +328,7 @@ public final class TrainingLoop implements Loop {
 
     @Override
     public String refusal() {
-        // The refusal of a worker that returns, or of one machine's set-up, must not end the run.
-        boolean isOwn = script.isRestarted && !published.refusesRun;
-        return isOwn || errorOfSetUp().isPresent() ? null : script.errors.refusal();
+        return refusal.ofRun();
     }
 
     @Override
