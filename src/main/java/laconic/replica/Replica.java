@@ -10,7 +10,6 @@ import laconic.compress.coding.Ring;
 import laconic.compress.coding.StateReader;
 import laconic.compress.coding.StateWriter;
 import laconic.math.Draw;
-import laconic.math.Kernels;
 import laconic.math.ParallelPasses;
 import laconic.math.Randomness;
 import laconic.math.Span;
@@ -28,9 +27,6 @@ public class Replica implements Reader {
 
     private static final int VERSIONS_PER_RECOUNT = 256;
 
-    /** The entries that are added, rounded and hashed at a time. They fit the processor's first-level cache. */
-    private static final int PIECE = 1024;
-
     private final Stream stream;
     private final Randomness randomness;
     private final int address;
@@ -39,22 +35,19 @@ public class Replica implements Reader {
     private final double[] now;
     /** Null unless the state is packed. */
     private final PackedDigest packedDigest;
+
+    private final DenseDigest denseDigest = new DenseDigest();
     /** Whether the state before the newest increment is needed. */
     private final boolean retainsBefore;
 
     private final boolean rounds;
-    /** The coordinates that the newest increment may have changed; null for all. */
-    private int[] changed = {};
-    /** The values of {@link #changed} before the newest increment. */
-    private double[] before = {};
+    private final EarlierValues earlier = new EarlierValues();
 
     private Payload newest;
     private Increment newestIncrement;
     private long version;
     private long digest;
     private boolean digestKnown;
-    /** What each {@link #PIECE} adds to the digest, so that a fragment's old values need no hash; null if unknown. */
-    private long[] pieceDigests;
 
     /** Null unless the increments are kept. */
     private AppliedIncrements applied;
@@ -138,27 +131,7 @@ public class Replica implements Reader {
         if (!retainsBefore) {
             throw new IllegalStateException(stream + " does not keep the state before the newest increment");
         }
-        if (changed == null) {
-            consumer.accept(before);
-            return;
-        }
-        exchange();
-        try {
-            consumer.accept(now);
-        } finally {
-            exchange();
-        }
-    }
-
-    /** Swaps the present values of the changed coordinates with their earlier values. */
-    private void exchange() {
-        ParallelPasses.each(changed.length, ParallelPasses.APART, (from, to) -> {
-            for (int i = from; i < to; i++) {
-                double held = now[changed[i]];
-                now[changed[i]] = before[i];
-                before[i] = held;
-            }
-        });
+        earlier.show(now, consumer);
     }
 
     @Override
@@ -207,7 +180,7 @@ public class Replica implements Reader {
             boolean asked = retainsBefore || digestKnown;
             int[] touched = asked && stream.fold().adds() ? payload.touched() : null;
             if (retainsBefore) {
-                saveBefore(touched);
+                earlier.save(now, touched);
             }
             if (payload.bits() > 0) { // An empty payload leaves the state as it is, even if the fold replaces.
                 beforeChange();
@@ -246,22 +219,6 @@ public class Replica implements Reader {
         return stream.compressor() instanceof FragmentCompressor ? newestIncrement : null;
     }
 
-    /** Saves the values that are about to change. {@code touched} is null if all may change. */
-    private void saveBefore(int[] touched) {
-        int length = touched == null ? now.length : touched.length;
-        changed = touched;
-        before = before.length == length ? before : new double[length];
-        if (touched == null) {
-            Vectors.copy(now, before);
-        } else {
-            ParallelPasses.each(length, ParallelPasses.APART, (from, to) -> {
-                for (int i = from; i < to; i++) {
-                    before[i] = now[touched[i]];
-                }
-            });
-        }
-    }
-
     /**
      * Changes the state, and its digest if that is known. A sparse increment updates the digest without reading the other coordinates.
      * Every 256th version computes it from the whole vector, at all holders alike: this detects a bit that flipped elsewhere.
@@ -279,11 +236,11 @@ public class Replica implements Reader {
             double rate = add.rate().applyAsDouble(version);
             if (touched != null && !anew && !rounds) {
                 digest += payload.move(now, rate);
-                pieceDigests = null;
+                denseDigest.forget();
                 return;
             }
             if (touched == null && payload.hasParts()) {
-                moveSpan(payload, rate);
+                digest = denseDigest.afterAdding(now, payload, rate, rounds);
                 return;
             }
         }
@@ -327,35 +284,7 @@ public class Replica implements Reader {
 
     private void forgetDigest() {
         digestKnown = false;
-        pieceDigests = null;
-    }
-
-    /** Adds, rounds and hashes a span in one pass. A flipped bit is detected when its fragment is next sent. */
-    private void moveSpan(Payload payload, double rate) {
-        Span span = payload.span();
-        Span hashed = pieceDigests == null ? Span.all(now.length) : span;
-        long[] digests = pieceDigests == null ? new long[(now.length - 1) / PIECE + 1] : pieceDigests;
-        int first = hashed.from() / PIECE * PIECE;
-        Kernels kernels = Kernels.of(now.length);
-        ParallelPasses.each(hashed.to() - first, (start, end) -> {
-            int added = Math.max(span.from(), first + start);
-            for (int from = first + start; from < first + end; from += PIECE) {
-                int to = Math.min(now.length, from + PIECE);
-                while (added < Math.min(span.to(), to)) {
-                    // The payload's blocks are counted from the span's start, and whole blocks are added faster.
-                    int next =
-                            Math.min(Math.min(span.to(), first + end), added + PIECE - (added - span.from()) % PIECE);
-                    payload.addTo(now, added, rate, added, next);
-                    if (rounds) {
-                        kernels.round(now, added, next);
-                    }
-                    added = next;
-                }
-                digests[from / PIECE] = kernels.digest(now, from, to);
-            }
-        });
-        pieceDigests = digests;
-        digest = Arrays.stream(digests).sum();
+        denseDigest.forget();
     }
 
     /** The whole state, for a reader that has none. */
@@ -363,9 +292,9 @@ public class Replica implements Reader {
         if (!retainsBefore) {
             return new CatchUp.Snapshot(version, state.copy(), null, rounds && fitsFloat32());
         }
-        double[] earlier = new double[now.length];
-        before(held -> Vectors.copy(held, earlier));
-        return new CatchUp.Snapshot(version, earlier, newestIncrement);
+        double[] values = new double[now.length];
+        before(held -> Vectors.copy(held, values));
+        return new CatchUp.Snapshot(version, values, newestIncrement);
     }
 
     /** Whether float32 holds every coordinate exactly. Coordinates of a float64 start may not fit until they change. */
@@ -404,14 +333,19 @@ public class Replica implements Reader {
 
     /** Like {@link #accept}, but the last increment and its version wait for the state's {@link StateVector#finishChange}. */
     public final boolean beginAccepting(CatchUp catchUp, Consumer<Payload> changing) throws DecodeException {
-        if (catchUp instanceof CatchUp.Snapshot snapshot) {
-            if (snapshot.version() > version || suspect) {
-                changing.accept(null);
-                restore(snapshot);
+        return switch (catchUp) {
+            case CatchUp.Snapshot snapshot -> {
+                if (snapshot.version() > version || suspect) {
+                    changing.accept(null);
+                    restore(snapshot);
+                }
+                yield true;
             }
-            return true;
-        }
-        CatchUp.Replay replay = (CatchUp.Replay) catchUp;
+            case CatchUp.Replay replay -> beginReplay(replay, changing);
+        };
+    }
+
+    private boolean beginReplay(CatchUp.Replay replay, Consumer<Payload> changing) throws DecodeException {
         if (replay.from() > version || suspect) {
             return false;
         }
@@ -530,8 +464,7 @@ public class Replica implements Reader {
         }
         suspect = false;
         shared.clear();
-        changed = new int[0];
-        before = new double[0];
+        earlier.clear();
         newest = null;
         newestIncrement = null;
         forgetDigest();
