@@ -133,7 +133,7 @@ public final class Placement<M, N> {
             case RECALLING -> recall();
             case WAITING -> place();
             case OVER -> {}
-            default -> reconcile();
+            case HOSTING, BEGINNING, RUNNING -> reconcile();
         }
     }
 
