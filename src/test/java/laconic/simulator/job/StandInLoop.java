@@ -5,19 +5,14 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayDeque;
-import java.util.Arrays;
-import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import laconic.compress.Payload;
 import laconic.compress.coding.Chunks;
 import laconic.math.ModelSpan;
@@ -61,11 +56,6 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
     /** Wakes the node after its script has run. */
     static final Timer TIMER = new Timer(Timer.Cause.CALL, -1);
 
-    private static final int MEETINGS = 2;
-
-    /** As in {@code meetings.py}. */
-    private static final int SKIPPED_ROUNDS = 2;
-
     /** The script's state beside the model's checkpoint. */
     record Saved(long round, Ledger ledger) {}
 
@@ -108,8 +98,8 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
     private final Consumer<Saved> saveState;
     private final Peers peers;
     private final RoundChecks checks;
-    private final double[] unsent;
-    private final Deque<Long> travelling = new ArrayDeque<>();
+    private final UnsentSteps unsent;
+    private final Meetings meetings = new Meetings();
     private CompletableFuture<double[]> report;
     private CompletableFuture<byte[]> gathered;
     private CompletableFuture<Void> reported = completedFuture(null);
@@ -123,8 +113,6 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
     private long reportedAt;
     private int taken;
     private int reportedSteps;
-    private int met;
-    private boolean isAtMeeting;
     private boolean isLingering;
     private boolean saves;
     private boolean hasStride;
@@ -132,17 +120,11 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
     /** Whether this process has come while the others trained. As in {@code recovery.py}, its saved state then does not count. */
     private boolean isPrepared;
 
-    /** Ten times the next round, plus the meetings at which the script has arrived with all its steps sent. */
-    private long published;
-
-    /** By the next round. A real status names the round since which its script waits, so it also answers for earlier rounds. */
-    private final TreeMap<Long, Long> everPublished = new TreeMap<>(Map.of(Long.MIN_VALUE, 0L));
-
     /** @param stateFile gives null before the first checkpoint */
     StandInLoop(Scripts scripts, int worker, long process, Supplier<Saved> stateFile, Consumer<Saved> saveState) {
         this.stateFile = stateFile;
         this.saveState = saveState;
-        unsent = new double[scripts.dimension];
+        unsent = new UnsentSteps(scripts.dimension);
         this.scripts = scripts;
         this.worker = worker;
         this.process = process;
@@ -150,10 +132,6 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
         settings.expectLinks(() -> scripts.links);
         checks = new RoundChecks(scripts, settings);
         peers = new Peers(scripts.n, this, other -> other == worker ? this : null);
-    }
-
-    private int coordinate(long step) {
-        return Scripts.coordinate(step, scripts.dimension);
     }
 
     /** Does what the script does at this time. */
@@ -170,20 +148,20 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
         if (!meanRequest.isDone()) {
             return;
         }
-        boolean isIdle = isAtMeeting || isDeparting || met == MEETINGS || !step();
+        boolean isIdle = meetings.isWaiting() || isDeparting || meetings.areOver() || !step();
         tellSite();
-        if (isDeparting || isAtMeeting && met == MEETINGS - 1) {
+        if (isDeparting || meetings.isWaiting() && meetings.reached() == Meetings.COUNT) {
             hand.leave();
         }
         if (report != null && !report.isDone() && (isIdle || taken >= settings.steps(round))) {
-            published = 10 * (round + 1)
-                    + (!travelling.isEmpty() ? met : isDeparting ? MEETINGS : met + (isAtMeeting ? 1 : 0));
-            everPublished.tailMap(round + 1).clear(); // The run may have returned to a checkpoint.
-            everPublished.put(round + 1, published);
+            meetings.publish(round, unsent.isEmpty(), isDeparting);
             reportedAt = now;
             reportedSteps = taken;
             taken = 0;
-            report.complete(scripts.graph == null ? checks.onReport(round, model, travelling, unsent) : unsent.clone());
+            report.complete(
+                    scripts.graph == null
+                            ? checks.onReport(round, model, unsent.steps(), unsent.update())
+                            : unsent.update());
         }
     }
 
@@ -192,8 +170,7 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
         restart.begin();
         loaded = new CompletableFuture<>();
         busyUntil = now + loadNanos;
-        Arrays.fill(unsent, 0);
-        travelling.clear();
+        unsent.clear();
         merged = 0;
         taken = 0;
         isLingering = false;
@@ -207,7 +184,7 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
             restart.end();
             loaded.complete(null);
         } else if (report != null && restart.isExcused().getNow(false)) {
-            report.complete(unsent.clone());
+            report.complete(unsent.update());
         }
     }
 
@@ -223,26 +200,26 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
 
     private void tellSite() {
         if (scripts.sites != null) {
-            boolean hasFinished = met + (isAtMeeting ? 1 : 0) == MEETINGS;
-            hand.onSite(new Hand.Site(scripts.sites.shares(worker), isAtMeeting, hasFinished ? scripts.steps : -1));
+            boolean hasFinished = meetings.reached() == Meetings.COUNT;
+            hand.onSite(new Hand.Site(
+                    scripts.sites.shares(worker), meetings.isWaiting(), hasFinished ? scripts.steps : -1));
         }
     }
 
     private boolean step() {
-        long limit = (met + 1L) * scripts.steps / MEETINGS;
+        long limit = (meetings.passed() + 1L) * scripts.steps / Meetings.COUNT;
         long number = scripts.hasEqualSteps ? drawEqual(limit) : draw(limit);
-        isAtMeeting = number == Hand.OVER;
-        if (isAtMeeting) {
+        if (number == Hand.OVER) {
+            meetings.arrive();
             hand.onEnded(limit, limit);
         } else if (number != Hand.WAIT) {
             hand.receive(number, now);
             lastStep = number;
             position++;
-            travelling.add(number);
+            unsent.add(number);
             if (scripts.sites != null) {
                 scripts.sites.onStep(worker, number);
             }
-            unsent[coordinate(number)]--;
             taken++;
             busyUntil = now + scripts.stepNanos[worker];
             if (spoilsNextStep) {
@@ -256,7 +233,7 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
         spoilsNextStep = false;
         hand.undo(taken);
         for (; taken > 0; taken--) {
-            unsent[coordinate(travelling.removeLast())]++;
+            unsent.undoLast();
         }
     }
 
@@ -273,17 +250,11 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
 
     private void meet(byte[] list) {
         gathered = null;
-        if (Stream.of(new String(list, StandardCharsets.UTF_8).split("\\D+"))
-                .skip(1)
-                .mapToLong(Long::parseLong)
-                .allMatch(each -> each / 10 < round - SKIPPED_ROUNDS || each % 10 > met)) {
-            isAtMeeting = false;
-            if (++met == 1) {
-                metInRound = round;
-                atMeeting = model.whole().clone();
-                if (scripts.graph != null) {
-                    meanRequest = peers.node().orElseThrow().call(scripts.n, new LoopRequest.WantMean(round + 1));
-                }
+        if (meetings.pass(list, round) && meetings.passed() == 1) {
+            metInRound = round;
+            atMeeting = model.whole().clone();
+            if (scripts.graph != null) {
+                meanRequest = peers.node().orElseThrow().call(scripts.n, new LoopRequest.WantMean(round + 1));
             }
         }
     }
@@ -307,14 +278,13 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
         }
         round = asked;
         model = x;
-        if (scripts.graph != null && met == 1 && round == metInRound + 1) {
+        if (scripts.graph != null && meetings.passed() == 1 && round == metInRound + 1) {
             atMeeting = x.whole().clone();
         }
         report = new CompletableFuture<>();
-        checks.onRequest(round, x, step -> unsent[coordinate(step)] != 0);
+        checks.onRequest(round, x, unsent::contains);
         scripts.fragments.computeIfAbsent(round, absent -> new HashSet<>()).add(settings.fragments(round));
-        while (!travelling.isEmpty() && unsent[coordinate(travelling.element())] == 0) {
-            travelling.remove();
+        while (unsent.removeOldestIfSent()) {
             hand.onMerged(++merged);
         }
         ledgerAtMerge = hand.board().ledger();
@@ -324,7 +294,7 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
             saveState(round);
             checkpoints.onKept(new LoopCheckpoints.Kept(round, ledgerAtMerge.settled()));
         }
-        boolean hasArrived = isAtMeeting && !isDeparting && published % 10 > met;
+        boolean hasArrived = !isDeparting && meetings.hasPublishedArrival();
         gathered =
                 hasArrived ? peers.first(new LoopRequest.Gather(new LoopRequest.Value("waiting", round), true)) : null;
     }
@@ -352,7 +322,7 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
 
     @Override
     public Oracle.Gradient gradient(Ranges x) {
-        if (met == MEETINGS && !isDeparting) {
+        if (meetings.areOver() && !isDeparting) {
             throw new DeclinedException(Report.Outcome.STOPPED, Wording.LOOP_OVER);
         }
         if (report == null) {
@@ -382,7 +352,7 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
             double[] sent = new double[x.length()];
             counted.addTo(sent, 1);
             for (int j = 0; j < sent.length; j++) {
-                unsent[offset + j] = Math.min(0, unsent[offset + j] - sent[j]);
+                unsent.onCounted(offset + j, sent[j]);
                 scripts.sentIn[offset + j] = sent[j] == 0 ? scripts.sentIn[offset + j] : round;
             }
         }
@@ -392,9 +362,9 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
     @Override
     public void settle(boolean counted) {
         if (scripts.graph != null && counted) {
-            Span sent = scripts.gossipFragments(settings).spans(round).get(0).within(ModelSpan.all(unsent.length));
+            Span sent = scripts.gossipFragments(settings).spans(round).get(0).within(ModelSpan.all(scripts.dimension));
             for (int j = sent.from(); j < sent.to(); j++) {
-                unsent[j] -= report.join()[j];
+                unsent.onTaken(j, report.join()[j]);
             }
         }
     }
@@ -431,9 +401,7 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
 
     @Override
     public CompletableFuture<?> answer(LoopRequest.ToScript<?> request) {
-        long status = request instanceof LoopRequest.Value value
-                ? everPublished.floorEntry(value.round()).getValue()
-                : published;
+        long status = request instanceof LoopRequest.Value value ? meetings.status(value.round()) : meetings.status();
         return request instanceof LoopRequest.Checkpoint it
                 ? checkpoints.answer(it.round(), "worker " + worker + ": ")
                 : completedFuture(Long.toString(status).getBytes(StandardCharsets.UTF_8));
@@ -520,7 +488,7 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
 
     @Override
     public boolean isLeaving() {
-        return isDeparting && !isGone && (hand == null || published % 10 == MEETINGS);
+        return isDeparting && !isGone && (hand == null || meetings.hasPublishedEnd());
     }
 
     @Override
