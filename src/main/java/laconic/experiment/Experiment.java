@@ -50,7 +50,7 @@ public final class Experiment {
             GossipMethods.checkFragments(this);
         }
         network = NetworkConfig.of(settings.get(ExperimentKeys.NETWORK));
-        faults = FaultsConfig.of(settings.get(ExperimentKeys.FAULTS), workers());
+        faults = FaultsSection.read(settings.get(ExperimentKeys.FAULTS), workers());
         stop = StopConfig.of(settings.get(ExperimentKeys.STOP), gossips());
         KeepConfig.check(settings.get(ExperimentKeys.KEEP), evaluateEvery());
     }

@@ -92,7 +92,7 @@ public final class ExperimentKeys {
     static final Key<Settings> NETWORK =
             Settings.section("network", NetworkConfig.KEYS, "the simulated network; other hosts use the real one");
     public static final Key<Settings> FAULTS =
-            Settings.section("faults", FaultsConfig.KEYS, "faults that simulate, run and submit inject");
+            Settings.section("faults", FaultsSection.KEYS, "faults that simulate, run and submit inject");
 
     private static final Key<Mode> MODE_TYPE = Key.of(
             "type", Kind.choice(Mode.class), Mode.SYNCHRONOUS, "asynchronous: rounds do not wait for slow nodes");

@@ -30,7 +30,7 @@ public final class FaultsFile {
         }
         int own = (int) WorkerRange.number(root, ExperimentKeys.WORKERS, workers);
         Settings settings = ExperimentKeys.FAULTS.kind().parse(section, Place.of(key, section.origin()));
-        FaultsConfig faults = FaultsConfig.of(settings, own);
+        FaultsConfig faults = FaultsSection.read(settings, own);
         if (faults.serverCrashes() > 0) {
             throw settings.place().refuse("has a crash of the server, which only laconic simulate injects");
         }
