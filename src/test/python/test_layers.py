@@ -8,17 +8,19 @@ from pathlib import Path
 ROOT = Path(__file__).parents[2] / "main/python/laconic"
 
 BASE = {"errors", "tensorfile", "_checksums", "_work"}
-SHARED = {*BASE, "_device", "_channel", "_data", "_exchange", "_pinned"}
+TORCH = {"_device", "_torch_internals"}
+SHARED = {*BASE, *TORCH, "_channel", "_data", "_exchange", "_pinned"}
 MAY_USE = {
     "_checksums": {"_work"},
-    "_device": set(),
+    "_device": {"_torch_internals"},
     "_environment": set(),
     "_pinned": set(),
     "_python_version": set(),
+    "_torch_internals": set(),
     "_work": set(),
     "_channel": BASE,
-    "_data": {*BASE, "_device"},
-    "_exchange": {*BASE, "_device", "_channel"},
+    "_data": {*BASE, *TORCH},
+    "_exchange": {*BASE, *TORCH, "_channel"},
     "_serve": SHARED,
     "_script": SHARED,
     "_gate": {*SHARED, "_script"},
@@ -30,7 +32,7 @@ MAY_USE = {
     "_trainers": {*SHARED, "_script", "_rounds", "_pace", "_loop"},
 }
 
-DEVICE_CODE = re.compile(r"torch\.cuda|\.is_cuda|\.cuda\(|\.cpu\(\)|\.to\(\"cpu\"|pin_memory\(|non_blocking|\._version")
+DEVICE_CODE = re.compile(r"torch\.cuda|\.is_cuda|\.cuda\(|\.cpu\(\)|\.to\(\"cpu\"|pin_memory\(|non_blocking")
 
 FILES = {".".join(path.relative_to(ROOT).with_suffix("").parts): path for path in ROOT.rglob("*.py")}
 
@@ -62,10 +64,11 @@ def test_no_imports_form_a_circle():
 
 def test_a_package_uses_only_those_below_it():
     assert {path.name for path in ROOT.glob("_*") if path.name[1] != "_"} == {
-        *MAY_USE.keys() - {"_checksums", "_device", "_python_version", "_work"},
+        *MAY_USE.keys() - {"_checksums", "_device", "_python_version", "_torch_internals", "_work"},
         "_checksums.py",
         "_device.py",
         "_python_version.py",
+        "_torch_internals.py",
         "_work.py",
     }
     for module in FILES:
@@ -103,3 +106,7 @@ def test_only_the_state_machine_changes_a_workers_state():
 
 def test_only_one_module_touches_a_device():
     assert {module for module, path in FILES.items() if DEVICE_CODE.search(path.read_text())} == {"_device"}
+
+
+def test_only_one_module_reads_a_tensors_version():
+    assert {module for module, path in FILES.items() if "._version" in path.read_text()} == {"_torch_internals"}

@@ -15,7 +15,7 @@ import torch
 from torch.nn.modules.module import register_module_forward_pre_hook
 from torch.optim import Optimizer
 
-from laconic import _device
+from laconic import _device, _torch_internals
 from laconic._exchange import sharded
 from laconic._exchange.trained_parameters import as_real, sample
 from laconic._rounds.connection import Connection
@@ -116,7 +116,9 @@ class FirstSteps:
 
 def _samples(values: Iterable[Any]) -> list[torch.Tensor]:
     return [
-        sample(as_real(each)) for each in map(sharded.local, values) if torch.is_tensor(each) and _device.is_plain(each)
+        sample(as_real(each))
+        for each in map(sharded.local, values)
+        if torch.is_tensor(each) and _torch_internals.is_plain(each)
     ]
 
 

@@ -10,7 +10,7 @@ from collections.abc import Iterable
 import torch
 from torch.optim import Optimizer
 
-from laconic import _device
+from laconic import _device, _torch_internals
 from laconic._exchange import sharded
 from laconic._exchange.trained_parameters import TrainedParameters
 from laconic._rounds.connection import Connection
@@ -91,5 +91,5 @@ def _bytes(value: object) -> int:
         return sum(map(_bytes, value.values()))
     if not isinstance(value, torch.Tensor):
         return 0
-    parts = [value] if sharded.is_sharded(value) else _device.inner_tensors(value)
+    parts = [value] if sharded.is_sharded(value) else _torch_internals.inner_tensors(value)
     return sum(each.numel() * each.element_size() for each in parts)

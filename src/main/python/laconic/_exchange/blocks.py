@@ -7,7 +7,7 @@ from contextlib import contextmanager
 
 import torch
 
-from laconic import _device
+from laconic import _torch_internals
 
 ENTRIES = 1 << 24
 """The most entries of a block."""
@@ -16,7 +16,7 @@ ENTRIES = 1 << 24
 def of(*tensors: torch.Tensor) -> Iterator[tuple[torch.Tensor, ...]]:
     """Views of the same blocks of tensors that have one shape, in any layouts. A tensor of a subclass stays whole."""
     count = tensors[0].numel()
-    if count <= ENTRIES or not all(_device.is_plain(each.detach()) for each in tensors):
+    if count <= ENTRIES or not all(_torch_internals.is_plain(each.detach()) for each in tensors):
         yield tensors
     elif rows := ENTRIES // (count // len(tensors[0])):
         yield from zip(*(torch.split(each.detach(), rows) for each in tensors))

@@ -21,7 +21,7 @@ from typing import Any
 
 import torch
 
-from laconic import _device
+from laconic import _device, _torch_internals
 from laconic._channel import group
 from laconic._exchange import blocks, packing, sharded, transfer
 from laconic._exchange.changes import Changes, checksum
@@ -187,7 +187,7 @@ class Buffers:
 
     def is_quantized(self, name: str) -> bool:
         """Such a tensor never travels."""
-        return _device.is_quantized(sharded.local(self[name]))
+        return _torch_internals.is_quantized(sharded.local(self[name]))
 
     def size(self, names: Iterable[str]) -> int:
         """The size of these tensors in bytes."""
@@ -343,7 +343,7 @@ def _places(owner: Mirror, prefix: str) -> Iterator[tuple[str, Any, Any]]:
         yield from ((f"{prefix}{key}", owner, key) for key in (owner if isinstance(owner, dict) else range(len(owner))))
         return
     for path, module in owner.named_modules():
-        for container, keys in _device.own_tensors(module):
+        for container, keys in _torch_internals.own_tensors(module):
             yield from ((f"{prefix}{path}.{key}" if path else prefix + key, container, key) for key in keys)
 
 
@@ -360,10 +360,11 @@ def _digest(tensor: torch.Tensor) -> str:
     # Each process sums its own rows, on their device.
     if isinstance(tensor, torch.nn.Parameter) and tensor.numel() > HASHED_MAX:
         own = sum(
-            checksum(each, sharded.offset(tensor)).item() for each in _device.inner_tensors(sharded.local(tensor))
+            checksum(each, sharded.offset(tensor)).item()
+            for each in _torch_internals.inner_tensors(sharded.local(tensor))
         )
         return str(sum(group.current.all_gather(own * sharded.is_first_holder(tensor))) % 2**64)
     hashed = hashlib.sha1(usedforsecurity=False)
-    for each in _device.inner_tensors(sharded.gathered(tensor)):
+    for each in _torch_internals.inner_tensors(sharded.gathered(tensor)):
         hashed.update(transfer.bytes_of(_device.to_host(each, copy=True)))  # NumPy would fix the size of the original.
     return hashed.hexdigest()[:16]

@@ -9,7 +9,7 @@ from typing import NamedTuple
 
 import torch
 
-from laconic import _device
+from laconic import _device, _torch_internals
 
 SAMPLE = 4096
 """The size of the sample that shows changes through `.data`, which a tensor's version misses."""
@@ -106,7 +106,7 @@ class Changes:
 
 
 def _version(tensor: torch.Tensor) -> _Version:
-    return _Version((id(tensor), _device.version(tensor)), tensor.dtype)
+    return _Version((id(tensor), _torch_internals.version(tensor)), tensor.dtype)
 
 
 def _sample(tensor: torch.Tensor) -> torch.Tensor:

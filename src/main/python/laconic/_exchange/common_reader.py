@@ -7,7 +7,7 @@ from functools import partial
 
 import torch
 
-from laconic import _device
+from laconic import _torch_internals
 from laconic._exchange.exchange import Exchange
 from laconic._exchange.model_file import Pieces, owner_of, unwrapped
 from laconic._exchange.trained_parameters import Piece
@@ -35,7 +35,7 @@ class CommonReader:
     def _may_depend(self, state: dict[str, torch.Tensor]) -> Iterator[bool]:
         parameters = dict(self._module.named_parameters(remove_duplicate=False))
         trained = [each for each in parameters.values() if id(each) in self._trained.indexes]
-        yield any(map(_device.is_quantized, trained))
+        yield any(map(_torch_internals.is_quantized, trained))
         own = set(map(id, [*parameters.values(), *self._module.buffers()]))
         memory = set(map(_memory, trained)) - {None}
         for name, each in state.items():
@@ -61,4 +61,4 @@ class CommonReader:
 
 
 def _memory(tensor: torch.Tensor) -> int | None:
-    return tensor.untyped_storage().data_ptr() if _device.is_plain(tensor.detach()) else None
+    return tensor.untyped_storage().data_ptr() if _torch_internals.is_plain(tensor.detach()) else None

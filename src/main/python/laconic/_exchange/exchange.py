@@ -17,7 +17,7 @@ from typing import Any
 import numpy as np
 import torch
 
-from laconic import _device
+from laconic import _device, _torch_internals
 from laconic._channel import group
 from laconic._exchange import additions, blocks, host_pass, sharded
 from laconic._exchange.bits import NO_BITS, Bits, Tables
@@ -182,7 +182,7 @@ class Exchange:
     def _suits_host_pass(self, tensor: torch.Tensor) -> bool:
         return (
             _device.is_on_host(tensor)
-            and _device.is_plain(tensor)
+            and _torch_internals.is_plain(tensor)
             and tensor.is_contiguous()
             and tensor.dtype == self.vector.dtype
         )

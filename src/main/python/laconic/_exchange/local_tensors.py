@@ -14,7 +14,7 @@ from typing import Any
 
 import torch
 
-from laconic import _device
+from laconic import _device, _torch_internals
 from laconic._exchange import model_file, sharded
 from laconic._exchange.finite import Finite
 from laconic._exchange.packing import STATISTICS
@@ -116,7 +116,7 @@ class LocalTensors:
 def _places_of(model: torch.nn.Module) -> Iterator[Place]:
     """Those of all parameters and buffers, under each of their names."""
     for path, module in model.named_modules(remove_duplicate=False):
-        for container, _ in _device.own_tensors(module):
+        for container, _ in _torch_internals.own_tensors(module):
             yield from ((f"{path}.{key}".lstrip("."), container, key) for key in container)
 
 
@@ -124,7 +124,7 @@ def persistent_tensors(model: torch.nn.Module) -> dict[str, torch.Tensor]:
     """The parameters and buffers that `state_dict` has, under each of their names."""
     found = {}
     for path, module in model.named_modules(remove_duplicate=False):
-        for container, keys in _device.own_tensors(module):
+        for container, keys in _torch_internals.own_tensors(module):
             found.update({f"{path}.{key}".lstrip("."): container[key] for key in keys if container[key] is not None})
     return found
 

@@ -9,7 +9,7 @@ from typing import Any
 import numpy as np
 import torch
 
-from laconic import _device
+from laconic import _device, _torch_internals
 from laconic._exchange import sharded
 from laconic._exchange.trained_parameters import TrainedParameters
 
@@ -74,7 +74,9 @@ class Motion:
     def begin(self) -> None:
         """Call it before each step. The way to the first step may load any weights."""
         if self._origin is None:
-            self._plain = [index for index, each in enumerate(self._trained.tensors()) if _device.is_plain(each)]
+            self._plain = [
+                index for index, each in enumerate(self._trained.tensors()) if _torch_internals.is_plain(each)
+            ]
             self._origin = self._read()
 
     def stop(self) -> None:

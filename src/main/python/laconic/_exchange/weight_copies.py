@@ -14,7 +14,7 @@ from weakref import WeakKeyDictionary
 import torch
 from torch.optim import Optimizer
 
-from laconic import _device
+from laconic import _device, _torch_internals
 from laconic._exchange import blocks, sharded
 from laconic._exchange.room import Room
 from laconic._exchange.trained_parameters import Spans, TrainedParameters, sample
@@ -181,7 +181,7 @@ def is_of_torch(optimizer: Optimizer) -> bool:
 
 
 def _fits(value: Any, p: torch.Tensor) -> bool:
-    is_plain = isinstance(value, torch.Tensor) and not _device.is_quantized(sharded.local(value))
+    is_plain = isinstance(value, torch.Tensor) and not _torch_internals.is_quantized(sharded.local(value))
     return is_plain and value.is_floating_point() and p.is_floating_point() and value.shape == p.shape
 
 

@@ -10,7 +10,7 @@ from collections.abc import Container, Iterable
 
 import torch
 
-from laconic import _device
+from laconic import _torch_internals
 from laconic._exchange.local_tensors import LocalTensors, persistent_tensors
 from laconic.errors import UsageError
 
@@ -48,7 +48,7 @@ class LocalCopies:
 
 
 def _is_plain(tensor: torch.Tensor) -> bool:
-    return not torch.nn.parameter.is_lazy(tensor) and _device.is_plain(tensor.detach())
+    return not torch.nn.parameter.is_lazy(tensor) and _torch_internals.is_plain(tensor.detach())
 
 
 def _addresses(tensor: torch.Tensor) -> range:

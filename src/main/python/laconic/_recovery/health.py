@@ -9,7 +9,7 @@ from typing import Any
 import torch
 from torch.optim import Optimizer
 
-from laconic import _device
+from laconic import _device, _torch_internals
 from laconic._channel import group
 from laconic._exchange import blocks, sharded
 from laconic._exchange.buffers import Buffers
@@ -46,7 +46,7 @@ class Health:
         states = [state for each in self._objects.optimizers.values() for state in each.state.values()]
         self._looks, self._maxima = self._looks + 1, []
         for tensor in _moments(states[self._looks % len(states)]) if states else ():
-            if not _device.is_paged(tensor):
+            if not _torch_internals.is_paged(tensor):
                 downloads.add(tensor.detach().amax(), lambda each: self._maxima.append(float(each)))
 
     def is_report_healthy(self) -> bool:
@@ -74,7 +74,7 @@ class Health:
             for each in self._objects.optimizers.values()
             for state in each.state.values()
             for moment in _moments(state)
-            if not _device.is_paged(moment)
+            if not _torch_internals.is_paged(moment)
         ]
         sums: dict[torch.device, list[torch.Tensor]] = {}
         for tensor in [*trained.tensors(), *moments] if trained.is_sharded or not group.current.process else ():
@@ -134,7 +134,7 @@ class Health:
         """
         inner = optimizers.inner(optimizer)
         for index, (settings, p) in enumerate((each, p) for each in optimizer.param_groups for p in each["params"]):
-            if p.grad is not None and _device.is_plain(sharded.local(p.grad)):
+            if p.grad is not None and _torch_internals.is_plain(sharded.local(p.grad)):
                 sharded.local(p.grad).nan_to_num_(0, 0, 0)
             state, earlier = inner.state.get(p, {}), dict(saved.get(index, {}))
             earlier.update(earlier.pop(NESTED_MOMENTS, {}))
@@ -170,11 +170,15 @@ def _shapes(state: Mapping[str, Any]) -> dict[str, torch.Size | None]:
 
 def _moments(state: Any) -> list[torch.Tensor]:
     values = (
-        [each for value in state.values() for each in _device.inner_tensors(sharded.local(value))]
+        [each for value in state.values() for each in _torch_internals.inner_tensors(sharded.local(value))]
         if isinstance(state, dict)
         else ()
     )
-    return [each for each in values if torch.is_tensor(each) and each.is_floating_point() and _device.is_plain(each)]
+    return [
+        each
+        for each in values
+        if torch.is_tensor(each) and each.is_floating_point() and _torch_internals.is_plain(each)
+    ]
 
 
 def _assign(tensor: torch.Tensor, whole: torch.Tensor) -> torch.Tensor:

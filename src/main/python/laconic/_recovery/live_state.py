@@ -16,7 +16,7 @@ from typing import Any
 
 import torch
 
-from laconic import _device
+from laconic import _device, _torch_internals
 from laconic._channel import group
 from laconic._checksums import Checksum
 from laconic._exchange import sharded
@@ -115,7 +115,8 @@ def detached(saved: SavedState, devices: Sequence[torch.device], may_mix: bool, 
 def _kept(tensors: dict[int, torch.Tensor], may_change: dict[int, torch.Tensor]) -> dict[int, torch.Tensor] | None:
     """Copies of all tensors; or else of all but those that may change; or else None."""
     are_ordinary = all(
-        type(each) in (torch.Tensor, torch.nn.Parameter) and not _device.is_paged(each) for each in tensors.values()
+        type(each) in (torch.Tensor, torch.nn.Parameter) and not _torch_internals.is_paged(each)
+        for each in tensors.values()
     )
     if not are_ordinary or not _device.allow_threads(_device.devices_of(tensors.values())):
         return None

@@ -13,7 +13,7 @@ from typing import Any
 import torch
 from torch.optim import Optimizer
 
-from laconic import _device
+from laconic import _device, _torch_internals
 from laconic._channel import group
 from laconic._exchange import blocks, sharded, transfer
 from laconic._recovery import moment_codes
@@ -135,7 +135,9 @@ def copy(
     for name, index, key, code, shape, kind in layout["tensors"]:
         stale = old.get(name, {}).get("state", {}).get(index, {}).get(key)
         p = held[name][index] if index < len(held.get(name, ())) else None
-        takes_place = p is not None and not optimizers[name].state.get(p) and not _device.is_paged(optimizers[name])
+        takes_place = (
+            p is not None and not optimizers[name].state.get(p) and not _torch_internals.is_paged(optimizers[name])
+        )
         tensor = _room(stale, p, torch.Size(shape), getattr(torch, kind), takes_place)
         moments[name]["state"][index][key] = tensor
         if code == moment_codes.ZERO:

@@ -11,7 +11,7 @@ from typing import NamedTuple
 import numpy as np
 import torch
 
-from laconic import _device
+from laconic import _device, _torch_internals
 from laconic._exchange import motion, sharded
 from laconic._exchange.buffers import Buffers
 from laconic._exchange.motion import Motion, Sample
@@ -186,8 +186,10 @@ class _Sampler:
 
     def read(self, tensors: Sequence[object], downloads: _device.Downloads) -> list[np.ndarray]:
         if [*map(id, tensors)] != [*map(id, self._plain)]:
-            own = [sharded.local(each) for each in tensors if torch.is_tensor(each) and not _device.is_paged(each)]
-            self._plain = [each for each in own if _device.is_plain(each) and each.is_floating_point()]
+            own = [
+                sharded.local(each) for each in tensors if torch.is_tensor(each) and not _torch_internals.is_paged(each)
+            ]
+            self._plain = [each for each in own if _torch_internals.is_plain(each) and each.is_floating_point()]
         if self._addresses != (addresses := [each.data_ptr() for each in self._plain]):
             self._addresses, self._sample = addresses, Sample(self._plain, ENTRIES)
         return motion.download(self._sample.read(), downloads)

@@ -13,7 +13,7 @@ from typing import Any
 
 import torch
 
-from laconic import _device
+from laconic import _device, _torch_internals
 from laconic._exchange import sharded
 
 MOMENTS = "exp_avg", "exp_avg_sq", "max_exp_avg_sq", "exp_inf", "momentum_buffer", "square_avg", "grad_avg", "acc_delta"
@@ -32,10 +32,10 @@ Place = tuple[tuple[Any, ...], Any, torch.Tensor]
 
 def is_writable(value: Any) -> bool:
     """Whether it is an ordinary tensor that belongs to no computation, so that a copy into it changes nothing else."""
-    if not torch.is_tensor(value) or value.requires_grad or _device.is_paged(value):
+    if not torch.is_tensor(value) or value.requires_grad or _torch_internals.is_paged(value):
         return False
     own = sharded.local(value)
-    return _device.is_plain(own) and not own.is_inference() and (0 not in own.stride() or own.numel() == 1)
+    return _torch_internals.is_plain(own) and not own.is_inference() and (0 not in own.stride() or own.numel() == 1)
 
 
 def fits(old: Any, new: Any) -> bool:
@@ -44,7 +44,7 @@ def fits(old: Any, new: Any) -> bool:
         is_writable(old)
         and (not sharded.is_sharded(old) or sharded.is_supported(old))
         and torch.is_tensor(new)
-        and _device.is_plain(sharded.local(new).detach())
+        and _torch_internals.is_plain(sharded.local(new).detach())
         and (old.shape, old.dtype) == (new.shape, new.dtype)
     )
 
@@ -122,7 +122,7 @@ def _places(container: Any, path: tuple[Any, ...] = (), seen: set[int] | None = 
         for key, value in container.items() if isinstance(container, dict) else enumerate(container):
             if isinstance(value, (dict, list)):
                 yield from _places(value, (*path, key), seen)
-            elif isinstance(value, torch.Tensor) and _device.is_plain(sharded.local(value).detach()):
+            elif isinstance(value, torch.Tensor) and _torch_internals.is_plain(sharded.local(value).detach()):
                 yield (*path, key), container, value
 
 

@@ -11,7 +11,7 @@ from typing import Any
 import torch
 from torch.optim import Optimizer
 
-from laconic import _device
+from laconic import _device, _torch_internals
 from laconic._exchange import sharded
 from laconic._script import in_place, saved_numbers, schedulers
 from laconic._script.optimizers import inner, parameters
@@ -105,7 +105,10 @@ def _load_optimizer(optimizer: Optimizer, saved: dict[str, Any]) -> None:
     sizes = [
         [len(each["params"]) for each in groups] for groups in (optimizer.param_groups, saved.get("param_groups", ()))
     ]
-    pages = _device.is_paged(optimizer) and "move_to_device" in inspect.signature(optimizer.load_state_dict).parameters
+    pages = (
+        _torch_internals.is_paged(optimizer)
+        and "move_to_device" in inspect.signature(optimizer.load_state_dict).parameters
+    )
     old = dict(optimizer.state) if pages else {}  # bitsandbytes never frees paged memory, so it is used again.
     settings = [dict(each) for each in optimizer.param_groups]
     kept = {p: dict(state) for p, state in inner(optimizer).state.items() if isinstance(state, dict)}

@@ -12,7 +12,7 @@ from typing import Any
 
 import torch
 
-from laconic import _device
+from laconic import _device, _torch_internals
 
 _is_for_file = ContextVar("is_for_file", default=False)
 
@@ -50,5 +50,5 @@ def state_of(owner: Any) -> Any:
     scalers = [each for each in (owner, getattr(owner, "scaler", None)) if isinstance(each, torch.amp.GradScaler)]
     if not scalers:
         return owner.state_dict()
-    with _device.showing_scale(scalers[0], number):
+    with _torch_internals.showing_scale(scalers[0], number):
         return owner.state_dict()

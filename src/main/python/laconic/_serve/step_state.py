@@ -9,7 +9,7 @@ from typing import Any
 import torch
 from torch.nn.modules.batchnorm import _BatchNorm as BatchNorm
 
-from laconic import _device
+from laconic import _device, _torch_internals
 from laconic._exchange.trained_parameters import as_real
 from laconic.errors import UsageError
 
@@ -32,7 +32,7 @@ class StepState:
         self._model, self._optimizer = model, optimizer
         places = self._places()
         self._start = [{key: copied(value) for key, value in place.items()} for place in places]
-        self._untouched = {key: (buffer, _device.version(buffer)) for key, buffer in places[0].items()}
+        self._untouched = {key: (buffer, _torch_internals.version(buffer)) for key, buffer in places[0].items()}
 
     def _places(self) -> list[dict[str, Any]]:
         """The dicts that hold the state: the model's buffers, the optimiser's settings, and its state of each
@@ -85,7 +85,7 @@ class StepState:
 
     def _is_untouched(self, key: str, buffer: torch.Tensor) -> bool:
         before, version = self._untouched.get(key, (None, 0))
-        return buffer is before and _device.version(buffer) == version
+        return buffer is before and _torch_internals.version(buffer) == version
 
     @torch.no_grad()
     def load(self, s: torch.Tensor) -> None:
