@@ -134,12 +134,22 @@ public final class Voting implements StateMachine<Voting.Event> {
     }
 
     private void onReceived(Received received) {
-        if (received.message() instanceof ElectionMessage.Dismissal end && end.term() == standing.term()) {
-            machine.accept(new Machine.Dismissed(new Ending(end.exitCode(), end.cause(), end.reason())));
-        }
-        if (received.message() instanceof ElectionMessage.Progress progress
-                && (progress.term() == standing.term() || progress.line().isEmpty())) {
-            machine.accept(new Machine.Progress(progress.line()));
+        switch (received.message()) {
+            case ElectionMessage.Dismissal end -> {
+                if (end.term() == standing.term()) {
+                    machine.accept(new Machine.Dismissed(new Ending(end.exitCode(), end.cause(), end.reason())));
+                }
+            }
+            case ElectionMessage.Progress progress -> {
+                if (progress.term() == standing.term() || progress.line().isEmpty()) {
+                    machine.accept(new Machine.Progress(progress.line()));
+                }
+            }
+            case ElectionMessage.PreVoteRequest _,
+                    ElectionMessage.VoteRequest _,
+                    ElectionMessage.Heartbeat _,
+                    ElectionMessage.Resignation _,
+                    ElectionMessage.Answer _ -> {}
         }
         election.onMessage(received.from(), received.message(), host.now());
     }

@@ -153,13 +153,14 @@ final class JoinServer extends ClusterProgram {
 
     @Override
     public Report corrected(Report report) {
-        if (report instanceof Report.Checkpointed written) {
-            hasCheckpoint = true;
-            term.accept(new Term.Checkpointed(written.round()));
-            story.onCheckpoint(written.round());
-        }
-        if (report instanceof Report.Finished) {
-            votes.confirm();
+        switch (report) {
+            case Report.Checkpointed(long round) -> {
+                hasCheckpoint = true;
+                term.accept(new Term.Checkpointed(round));
+                story.onCheckpoint(round);
+            }
+            case Report.Finished _ -> votes.confirm();
+            case Report.RoundClosed _, Report.Evaluated _, Report.ModelFile _, Report.Incident _, Report.Script _ -> {}
         }
         return lastStop.apply(report);
     }
