@@ -51,7 +51,10 @@ NETWORK = "/proc/self/ns/net"
 
 def libraries_of(text: str) -> list[str]:
     """The modules to import ahead for a script with this text."""
-    return [module for pattern, modules in LIBRARIES.items() if re.search(pattern, text) for module in modules]
+    found = [module for pattern, modules in LIBRARIES.items() if re.search(pattern, text) for module in modules]
+    if "transformers.trainer" in found and "accelerate" in found:  # The trainer imports it, so one server suffices.
+        found.remove("accelerate")
+    return found
 
 
 def preload(modules: list[str]) -> None:

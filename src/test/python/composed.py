@@ -164,8 +164,7 @@ class Case:
         """The places in one step of the position."""
         return 1 if self.form == "steps" else self.accumulation
 
-    def text(self, plain=False, batch_size=1, pause="pass"):
-        """pause: a statement that takes a batch's time."""
+    def text(self, plain=False, batch_size=1):
         steps = sum(self.lengths) * self.updates
         made = {
             **{name: f"schedule = {each.format(steps=steps)}" for name, each in SCHEDULES.items()},
@@ -176,7 +175,7 @@ class Case:
             "by epochs": "schedule = StepLR(optimizer, 1, 0.5)",
             "plateau": "schedule = ReduceLROnPlateau(optimizer, patience=0)",
         }
-        loops = self._over_steps(plain, pause) if self.form == "steps" else self._over_epochs(plain, batch_size, pause)
+        loops = self._over_steps(plain) if self.form == "steps" else self._over_epochs(plain, batch_size)
         key = {"other rate": "lr", "other decay": "weight_decay"}.get(self.mistake)
         stale = f"optimizer.param_groups[0]['{key}'] += rank\n" * bool(key)
         head = f"{HEAD}{stale}{made.get(self.schedule, '')}\nown = 0\n"
@@ -187,7 +186,7 @@ class Case:
             f"run:\n{indent(loops, '    ')}record(end=run.step)\n"
         )
 
-    def _over_steps(self, plain, pause):
+    def _over_steps(self, plain):
         text = ""
         for first, end, length in zip([0, *self.ends], self.ends, self.lengths):
             breaks = self.breaks and not first
@@ -197,12 +196,12 @@ class Case:
                 + f"for i, place in enumerate({f'range({first}, {stop})' if plain else f'run.steps({stop})'}):\n"
             )
             text += (
-                self._body(plain, pause)
+                self._body(plain)
                 + f"    if {f'place + 1 == {end}' if plain else f'run.every({end})'}:\n        break\n" * breaks
             )
         return text
 
-    def _over_epochs(self, plain, batch_size, pause):
+    def _over_epochs(self, plain, batch_size):
         rows, epochs = self.ends[0], len(self.lengths)
         batches = "loader" if plain else "run.shard(loader)"
         batches = f"{self.prefetching}(noted({batches}))" if self.prefetching in ("ahead", "threaded") else batches
@@ -211,7 +210,7 @@ class Case:
             f"rows in enumerate({batches}):\n    place = epoch * {rows} + int(rows[0])\n"
         )
         epoch += (
-            self._body(plain, pause)
+            self._body(plain)
             + "schedule.step()\n" * (self.schedule == "by epochs")
             + "run.average()\n" * (self.averages and not plain)
         )
@@ -228,7 +227,7 @@ class Case:
     def _own_schedule(self, length):
         return f"schedule = LambdaLR(optimizer, lambda step: 1 - step / {length})\n" * (self.schedule == "each loop")
 
-    def _body(self, plain, pause):
+    def _body(self, plain):
         step = "own" if self.mistake == "own count" else f"place // {self.unit}" if plain else "run.step"
         stepped = {
             "in a row": f"(warm_up if {step} < {WARM_UP * self.accumulation // self.unit} else schedule)",
@@ -242,7 +241,6 @@ class Case:
             f"stepped = {stepped}" * bool(stepped),
             f"model(torch.tensor([{'own' if self.mistake == 'same batches' else 'place'} / 100])).sum().backward()",
             "own += 1",
-            pause,
             "record(row=place, before=optimizer.param_groups[0]['lr'])",
             f"if (i + 1) % {self.accumulation} == 0:",
             f"    if place // {self.accumulation} not in {sorted(self.skips)}:",

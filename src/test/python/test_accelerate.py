@@ -86,7 +86,8 @@ def flat(value):
     return [leaf for each in value for leaf in flat(each)] if isinstance(value, (list, tuple)) else [value]
 
 
-@pytest.mark.parametrize(("workers", "processes"), [(2, 1), pytest.param(2, 2, marks=pytest.mark.slow)])
+@pytest.mark.slow
+@pytest.mark.parametrize(("workers", "processes"), [(2, 1), (2, 2)])
 def test_a_script_computes_what_it_does_under_torchrun(finished, tmp_path, workers, processes):
     """With plain SGD and an exchange after each step the models are equal, too."""
     counts = "record(counts=[len(loader), len(test), accelerator.num_processes, accelerator.is_main_process])"

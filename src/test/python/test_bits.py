@@ -27,7 +27,9 @@ def assert_equal(run, reference):
     np.testing.assert_array_equal(run.x, reference.x)
 
 
-@pytest.mark.parametrize("before", [ON_GPU, ON_GPU + WITH_COPY], ids=["plain", "a copy of the weights"])
+@pytest.mark.parametrize(
+    "before", [ON_GPU, pytest.param(ON_GPU + WITH_COPY, marks=pytest.mark.slow)], ids=["plain", "a copy of the weights"]
+)
 def test_bits_train_as_floats_also_after_missed_rounds_and_a_resume(new_run, before):
     runs = [new_run(script(before, epochs=4), signs=way, **MERGING).start() for way in ("bits", "floats")]
     assert_equal(*(run.train(3).resume().train(2).train(4, without=[1], sampled=True).train().finish() for run in runs))

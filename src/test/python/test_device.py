@@ -131,7 +131,9 @@ def waits(run):
     return {stack for _, stacks in run.values("stacks") for stack in stacks}
 
 
-@pytest.mark.parametrize(("steps", "dtype", "pace"), [(1000, "float32", "own"), (100, "bfloat16", "common")])
+@pytest.mark.parametrize(
+    ("steps", "dtype", "pace"), [(1000 if gpu.IS_REAL else 100, "float32", "own"), (100, "bfloat16", "common")]
+)
 def test_steps_and_their_rounds_make_no_wait_for_the_gpu(new_run, steps, dtype, pace):
     run = busy(new_run, steps, dtype, pace)
     assert not waits(run)

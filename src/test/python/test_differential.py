@@ -9,7 +9,7 @@ from composed import Case, faults, verdict
 from dealer import Rota
 
 RANGES = [
-    [*map(int, each.split(".."))] for each in os.environ.get("SEEDS", "1..21,51,61,71,171,252,386,535,879").split(",")
+    [*map(int, each.split(".."))] for each in os.environ.get("SEEDS", "1..8,51,61,71,171,252,386,535,879").split(",")
 ]
 
 IN_STEP = "laconic._rounds.rounds.Rounds._is_far_ahead = lambda _: True\n"

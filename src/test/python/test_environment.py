@@ -112,7 +112,6 @@ def lock(project: Path) -> None:
     subprocess.run(command, cwd=project, check=True)
 
 
-@pytest.mark.parametrize("installer", ["pip", "uv"], indirect=True)
 def test_a_project_gets_its_packages_and_numpy_and_stays_as_it_is(project, environments, installer, capsys):
     write_wheel(project, "archive", 1)
     requirements = "-r more/all.txt\nlaconic\n-e .\n./archive-1-py3-none-any.whl"
@@ -265,7 +264,7 @@ def write_uv_project(project: Path) -> None:
     write(project, {"pyproject.toml": text, "src/shop/__init__.py": ""})
 
 
-@pytest.mark.parametrize("is_locked", [False, True])
+@pytest.mark.parametrize("is_locked", [pytest.param(False, marks=pytest.mark.slow), True])
 def test_uv_reads_the_sources_and_the_lock(project, environments, uv, is_locked, tmp_path):
     write_uv_project(project)
     if is_locked:

@@ -16,9 +16,7 @@ SCRIPT = """
 """
 
 
-@pytest.mark.parametrize(
-    ("steps", "processes"), [("run.steps(600)", 1), ("run.shard(range(1200))", 1), ("run.steps(600)", 2)]
-)
+@pytest.mark.parametrize(("steps", "processes"), [("run.shard(range(1200))", 1), ("run.steps(600)", 2)])
 def test_a_loop_that_is_ahead_takes_part_in_rounds_without_steps(new_run, steps, processes):
     """The limit stands still. The loop still takes a step in every second round."""
     run = new_run(

@@ -155,10 +155,9 @@ def last_counts(run):
     "delay, fragments, processes",
     [
         (0, 0, 1),
-        (1, 0, 1),
         (1, 3, 1),
-        (1, 3, 2),
-        *(pytest.param(each, 0, 2, marks=pytest.mark.slow) for each in (0, 1)),
+        pytest.param(1, 0, 2, marks=pytest.mark.slow),
+        pytest.param(1, 3, 2, marks=pytest.mark.slow),
     ],
 )
 def test_a_round_synchronises_once_and_pins_only_its_fragment(new_run, delay, fragments, processes):

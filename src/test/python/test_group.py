@@ -118,7 +118,7 @@ def test_a_group_ends_with_any_of_its_processes_and_resumes_at_the_runs_step(new
     dies = (
         'if run.rank == 3 and run.step == 2 and not os.path.exists("died"): open("died", "w"), os.kill(os.getpid(), 9)'
     )
-    run = new_run(script(inside=dies), processes=2).start().train(1)
+    run = new_run(script(inside=dies), processes=2, forks_followers=True).start().train(1)
     with pytest.raises(AssertionError, match="worker 1 has hung up"):
         run.train(1, without=[0])
     assert run.workers.pop(1).end() == 128 + 9

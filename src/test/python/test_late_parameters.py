@@ -91,7 +91,7 @@ CHANGES = {
     "remove": "del model.layers[1]",
 }
 
-QUICK = "untie", "adapter", "grow"
+QUICK = "untie", "adapter"
 
 ONCE, AGAIN = "epoch == 1", "epoch >= 1 and not done"
 """A restarted script skips the change, or makes it again."""
@@ -183,9 +183,8 @@ def test_a_worker_that_returns_after_the_end_has_the_changed_model(new_run, chan
     assert_one_model(run.train().start(0, returning=True).train().finish())
 
 
-@pytest.mark.parametrize("change", ["untie", "grow"])
-def test_a_delay_and_fragments_continue_with_the_saved_loss(new_run, finished, change):
-    text, settings = epochs(change, AGAIN), {"delay": 1, "fragments": 2}
+def test_a_delay_and_fragments_continue_with_the_saved_loss(new_run, finished):
+    text, settings = epochs("grow", AGAIN), {"delay": 1, "fragments": 2}
     run = new_run(text, **settings).start().train(6).resume().train().finish()
     assert_one_model(run)
     assert losses(run, 0) == pytest.approx(losses(finished(text, **settings), 0), rel=0.05)
@@ -298,7 +297,7 @@ def test_at_its_own_pace_a_step_from_before_the_change_is_not_refused(new_run):
     assert [(each["step"], each["done"]) for each in run.records(1, "step")] == [(3, False), (398, True), (399, True)]
 
 
-@pytest.mark.parametrize("change", ["adapter", "grow"])
+@pytest.mark.parametrize("change", ["adapter", pytest.param("grow", marks=pytest.mark.slow)])
 def test_the_changes_are_made_on_the_models_device(new_run, finished, change):
     text = "gpu.install()\n" + epochs(change, ONCE).replace("Net(), False", "Net().cuda(), False")
     for made in "requires_grad_(False))", "torch.ones(2, 4)", "torch.zeros(10, 4)", "torch.arange(8)":

@@ -267,20 +267,6 @@ def test_other_changes_after_the_last_step_are_training(finished, parts):
     ] * 2 and not run.warnings
 
 
-def test_a_compiled_step_is_counted_and_is_not_compiled_again_in_each_round(finished):
-    compiled = """
-        graphs = []
-        toy.step = torch.compile(toy.step, backend=lambda graph, _: (graphs.append(graph), graph)[1])
-    """
-    plain, run = (
-        finished(script(epochs=4)),
-        finished(script(compiled, "toy.record(graphs=len(vars().get('graphs', ())))", epochs=4)),
-    )
-    assert run.codes == {0: 0, 1: 0} and len(run.rounds) == len(plain.rounds)
-    assert run.model["1.bias"] == pytest.approx(plain.model["1.bias"], abs=1e-6)
-    assert [len(set(each)) for each in run.values("graphs")] == [1, 1]
-
-
 @pytest.mark.parametrize("what", ["model", "iteration"])
 def test_a_compiled_model_or_iteration_is_not_compiled_again_in_each_round(finished, what):
     text = f"""

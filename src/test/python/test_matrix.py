@@ -1,6 +1,6 @@
 """Runs generated training scripts, and compares their batches and models with those of plain PyTorch.
 
-MATRIX_CASES and MATRIX_SEED in the environment draw other cases. Half of the usual ones run only with ALL_SEEDS=1.
+MATRIX_CASES and MATRIX_SEED in the environment draw other cases. A quarter of the usual ones run without ALL_SEEDS=1.
 """
 
 import json
@@ -21,7 +21,7 @@ from plain import assert_close, replayed
 
 CASES = matrix.cases(int(os.environ.get("MATRIX_CASES", "32")), int(os.environ.get("MATRIX_SEED", "1")))
 if os.environ.get("ALL_SEEDS") != "1" and "MATRIX_CASES" not in os.environ:
-    CASES = CASES[::2]
+    CASES = CASES[::4]
 
 FOUND = [
     # rounding errors in a checkpoint

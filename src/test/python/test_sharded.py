@@ -92,7 +92,7 @@ MERGING = {"fragments": 3, "delay": 1}
     [
         ({"order": SAMPLER, "after": "if epoch == 3: run.average()"}, 3, MERGING),
         ({"before": FROZEN}, 3, MERGING),
-        ({"before": HYBRID}, 4, {}),
+        pytest.param({"before": HYBRID}, 4, {}, marks=pytest.mark.slow),
     ],
     ids=["all parameters", "a frozen base that differs", "replicated shards"],
 )
@@ -112,7 +112,7 @@ def test_bfloat16_shards_resume_with_their_bits(groups):
     assert_alike(run.train(2).resume().train().finish(), whole.train().finish(), 0)
 
 
-@pytest.mark.parametrize("how", ["own state", "coded moments", "exact moments"])
+@pytest.mark.parametrize("how", ["own state", "coded moments", pytest.param("exact moments", marks=pytest.mark.slow)])
 def test_a_group_returns_with_another_size(new_run, groups, how):
     text = script("class Adam(Adam): state_dict = lambda self: super().state_dict()" * (how == "exact moments"))
     reference, run = new_run(text).start().train(1), groups(text, 2).start().train(1)

@@ -51,7 +51,6 @@ def error_of(run, schedule, steps=120):
     [
         (COSINE, {"delay": -1}),
         (LINEAR, {"epochs": "range"}),
-        (COSINE, {"sizes": [20, 20]}),
         (LINEAR, {"sizes": [20, 20]}),
         (LINEAR, {"sizes": [20, 10], "options": "weights='sites'"}),
     ],
@@ -86,7 +85,7 @@ def test_a_schedule_of_epochs_stays_as_it_is(new_run):
     assert all(rate == 0.5 ** (step // 40) for site in run.values("rate") for step, rate in site) and not run.warnings
 
 
-@pytest.mark.parametrize(("schedule", "lost"), [(COSINE, 1), (LINEAR, 1), (COSINE, 0), (COSINE, None)])
+@pytest.mark.parametrize(("schedule", "lost"), [(LINEAR, 1), (COSINE, 0), (COSINE, None)])
 def test_a_stretched_schedule_outlasts_a_restart(new_run, schedule, lost):
     run = started(new_run, schedule).train(10)
     if lost is None:

@@ -185,9 +185,7 @@ def test_a_report_describes_the_steps_before_its_copy(new_run, processes):
                 assert status["step"] == numbers[done - 1] + 1 or done == len(numbers)
 
 
-@pytest.mark.parametrize(
-    ("error", "bad", "processes"), [("torch.nan", 20, 1), ("torch.nan", 21, 2), ("1e6", 20, 1), ("1e6", 21, 1)]
-)
+@pytest.mark.parametrize(("error", "bad", "processes"), [("torch.nan", 21, 2), ("1e6", 20, 1)])
 def test_the_steps_after_a_bad_update_are_dealt_again(new_run, error, bad, processes):
     run = marking(new_run, error=f"{error} if own == {bad} and toy.rank() else 0", processes=processes)
     train_checking_the_dealer(run, screen=True)

@@ -74,7 +74,9 @@ COUNTS = [1, 60, 0, 0, 50, 0, 7, 0, 0, 33, 2, 0, 9, 1, 0, 60, 0, 0, 4, 0, 58, 21
 def test_one_local_step_is_that_of_torchrun(new_run, workers, processes, batches, clip):
     """In some steps a worker has no target token. The run is stopped and continued once."""
     rows, steps = rows_with(COUNTS), len(COUNTS) // (workers * processes * batches)
-    run = new_run(script(rows, steps, batches, clip), workers=workers, processes=processes, local_steps=1)
+    run = new_run(
+        script(rows, steps, batches, clip), workers=workers, processes=processes, forks_followers=True, local_steps=1
+    )
     run.start().train(1)
     (run.resume() if clip and processes == 1 else run).train().finish()
     assert weights(run) == pytest.approx(descent(rows, steps, clip), abs=1e-6)

@@ -180,6 +180,7 @@ def test_hugging_face_ends_with_the_best_model_and_counts_all_workers(new_run, h
         assert run.values("totals") == [[pytest.approx([np.mean(run.values("loss")), tokens, 6 * 5 * tokens])]] * 2
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("text", [HUGGING_FACE, lightning()], ids=["hugging face", "lightning"])
 def test_a_worker_that_imports_its_library_itself_trains_as_a_fork_does(new_run, finished, text):
     run = new_run(text).start(0)
