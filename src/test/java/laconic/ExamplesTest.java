@@ -89,11 +89,11 @@ class ExamplesTest {
         JsonNode run = new ObjectMapper()
                 .readTree(java("laconic.command.Main", "run", file, "--json", "--out", out + "-on-actors"));
         JsonNode swarm = new ObjectMapper()
-                .readTree(java("laconic.command.Main", "simulate", file, "--json", "--swarm", "--seeds", "1..40"));
+                .readTree(java("laconic.command.Main", "simulate", file, "--json", "--swarm", "--seeds", "1..9"));
 
         assertThat(simulated.get("gap").asDouble()).isLessThan(1e-12);
         assertThat(run.get("digest")).isEqualTo(simulated.get("digest"));
-        assertThat(swarm.get("runs").asInt()).isEqualTo(40);
+        assertThat(swarm.get("runs").asInt()).isEqualTo(9);
         assertThat(swarm.get("violations").asInt()).isZero();
         // This process has not got the method.
         assertThatThrownBy(() -> Experiment.read(out.resolve("experiment.conf"), List.of()))

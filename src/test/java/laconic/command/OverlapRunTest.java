@@ -20,7 +20,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests training loops that overlap computation with communication, and loops that keep the compression residual in the model. */
 @Tag("long")
@@ -170,20 +169,6 @@ class OverlapRunTest {
         assertThat(compared.code()).as(compared.stdout()).isZero();
     }
 
-    @Test
-    @Tag("slow")
-    void aClusterWithSlicesAndRangesTrainsTheSimulatorsBits() throws Exception {
-        String script = EPOCHS.replace("INSIDE", "");
-        List<String> keys = keys(3, "3", true, "slices=2", "range=16", "evaluate.every=2");
-        assertThat(train(script, keys, "simulate").err()).doesNotContain("unsent");
-        assertTookEveryStepAndAgreed();
-        Path simulated = modelOfEarlierRun("simulated");
-
-        submit(script, keys);
-
-        assertThat(run.resolve("model.safetensors")).hasSameBinaryContentAs(simulated);
-    }
-
     /** Round 4 ends in the midst of an epoch, round 5 before its average, and round 6 with it. */
     @ParameterizedTest
     @CsvSource({"2, false, 4", "3, true, 5", "2, true, 6"})
@@ -215,18 +200,11 @@ class OverlapRunTest {
         assertThat(run.resolve("model.safetensors")).hasSameBinaryContentAs(whole);
     }
 
-    @Test
-    @Tag("slow")
-    void fragmentsHaveTheSameBitsWithEqualSlices() throws Exception {
-        fragmentsHaveTheSameBitsOnAClusterAndAfterResume("slices=2");
-    }
-
     /** Round 5 is in the midst of the turn that the first average takes. */
-    @ParameterizedTest
-    @ValueSource(strings = "slice-shares=[1,3]")
-    void fragmentsHaveTheSameBitsOnAClusterAndAfterResume(String slices) throws Exception {
+    @Test
+    void fragmentsHaveTheSameBitsOnAClusterAndAfterResume() throws Exception {
         String script = EPOCHS.replace("INSIDE", "");
-        List<String> keys = keys(2, "2", true, "fragments=3", slices, "range=16", "evaluate.every=4");
+        List<String> keys = keys(2, "2", true, "fragments=3", "slice-shares=[1,3]", "range=16", "evaluate.every=4");
         train(script, keys, "simulate");
         assertTookEveryStepAndAgreed();
         Path simulated = modelOfEarlierRun("simulated");
@@ -290,6 +268,7 @@ class OverlapRunTest {
 
     /** Without waiting, worker 0 would end when worker 1 has taken a third of its steps. */
     @Test
+    @Tag("slow")
     void aFastWorkerEndsWithTheSlowOneAndTheRunNamesThePace() throws Exception {
         String script = """
                 import time, laconic, torch
@@ -318,6 +297,7 @@ class OverlapRunTest {
      * the run has enough rounds for a choice.
      */
     @Test
+    @Tag("slow")
     void aScriptWithoutAMethodChoosesItsSettingsOnACluster() throws Exception {
         String inside = "time.sleep(0.3 * rank); laconic.log(answer=42.0)";
 

@@ -33,8 +33,8 @@ class RecipesTest {
 
     /** Two workers run a copy of a folder's script. */
     private Cli train(Path folder, String script, String options, Object... arguments) throws Exception {
-        for (String library : List.of("transformers", "accelerate", "lightning", "pytest")) {
-            PythonScripts.assumePython("torch", library); // one at a time, as the scripts import them
+        for (String library : List.of("transformers", "lightning", "pytest")) {
+            PythonScripts.assumePython("torch", library); // as the scripts do; the trainer imports Accelerate
         }
         try (Stream<Path> files = Files.list(folder)) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
@@ -165,6 +165,7 @@ class RecipesTest {
     }
 
     @Test
+    @Tag("slow")
     void aShardedGroupWithTheAutomaticSettings() throws Exception {
         assertThat(printed("fsdp.py", "--processes-per-worker 2 --set local.steps=auto"))
                 .contains(" has 2 processes; 64 batches of 24")

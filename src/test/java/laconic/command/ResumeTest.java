@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.Stream;
+import laconic.Seeds;
 import laconic.actor.host.EmbeddedRun;
 import laconic.actor.host.InjectedFaults;
 import laconic.compress.coding.DecodeException;
@@ -242,7 +243,7 @@ class ResumeTest {
             overrides.add("method.consensus-step=0.2");
         }
         Trial trial = Trial.of(Experiment.parse(TEXT, "resume", Path.of(""), overrides));
-        for (long seed = 1; seed <= 8; seed++) {
+        for (long seed = 1; seed <= Seeds.of(8); seed++) {
             List<GlobalSnapshot> snapshots = new ArrayList<>();
             List<Report> whole = new ArrayList<>();
             lossy(trial, seed, whole).onSnapshot(snapshots::add).run();
@@ -305,10 +306,10 @@ class ResumeTest {
         continuesAfterAStopAtAnyMoment("mcm");
     }
 
-    /** Actors that stop at any report resume from the disk, as often as needed. */
+    /** Actors that stop at any report resume from the disk, as often as needed. The simulator resumes each other method. */
     @Tag("long")
     @ParameterizedTest
-    @MethodSource("all")
+    @ValueSource(strings = {"mcm", "ef21", "marina", "choco-sgd"})
     void continuesAfterAStopAtAnyMoment(String method) throws Exception {
         continuesAfterAStopAtAnyMoment(method, "stop.rounds=100");
     }

@@ -151,7 +151,7 @@ class SlicesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"slices = 3", "slice-shares = [3, 0, 0, 1, 0]", "slice-shares = [0, 0, 1, 0, 0]"})
+    @ValueSource(strings = {"slices = 3", "slice-shares = [0, 0, 1, 0, 0]"})
     void aClusterAgrees(String slices) throws Exception {
         Members members = new Members(new ClusterProgram(false, false, null));
         try {

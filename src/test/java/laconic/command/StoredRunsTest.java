@@ -73,6 +73,7 @@ class StoredRunsTest {
 
     /** A script's bits depend on the processor, so the rounds count: it makes the rest of its 120 epochs, with its saved optimizer. */
     @Tag("long")
+    @Tag("slow")
     @Test
     void resumesATrainingLoop() throws IOException, InterruptedException {
         PythonScripts.assumePython("torch");
@@ -171,8 +172,9 @@ class StoredRunsTest {
 
     /** The members that hosted its workers are gone, so that others take their places. */
     @Tag("long")
+    @Tag("slow")
     @ParameterizedTest
-    @ValueSource(strings = {"be0df7d", "4b8f47a", "024cb729", "1ae2d15"})
+    @ValueSource(strings = {"be0df7d", "4b8f47a", "467f363", "1ae2d15"})
     void aServerTakesUpItsRun(String release) throws Exception {
         Path state = directory.resolve("state");
         copy(RELEASED.resolve(release).resolve("state"), state);
@@ -197,12 +199,10 @@ class StoredRunsTest {
         }
     }
 
-    /** That release has the format of 4b8f47a, and its stored run is long. */
     @Tag("long")
-    @Tag("slow")
     @Test
-    void aServerTakesUpTheRunOf467f363() throws Exception {
-        aServerTakesUpItsRun("467f363");
+    void aServerTakesUpTheRunOf024cb729() throws Exception {
+        aServerTakesUpItsRun("024cb729");
     }
 
     private ClusterMember member(String settings) throws Exception {

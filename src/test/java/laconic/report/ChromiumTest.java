@@ -149,6 +149,7 @@ class ChromiumTest {
     }
 
     @Tag("long")
+    @Tag("slow")
     @Test
     void degenerateRunsAreDrawnWithoutError() throws IOException, InterruptedException {
         List<Run> runs = List.of(

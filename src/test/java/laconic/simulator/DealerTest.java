@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.LongStream;
+import laconic.Seeds;
 import laconic.method.split.SplitRule;
 import laconic.script.deal.Dealer;
 import laconic.script.deal.Hand;
@@ -16,12 +17,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests the dealing of steps under seeded faults, and the effective workers. {@code -Dlaconic.seeds=1000} tries more seeds. */
+/** Tests the dealing of steps under seeded faults, and the effective workers. {@code -Dseeds=1000} tries more seeds. */
 class DealerTest {
 
     @Test
     void everyNumberIsTrainedOnceAndAfterACrashAtLeastOnce() {
-        assertThat(LongStream.rangeClosed(1, Long.getLong("laconic.seeds", 40))
+        assertThat(LongStream.rangeClosed(1, Seeds.of(40))
                         .mapToObj(seed -> seed + " " + new DealSimulation(seed).violation())
                         .filter(each -> !each.endsWith(" null")))
                 .isEmpty();

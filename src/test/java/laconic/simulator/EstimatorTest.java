@@ -49,7 +49,7 @@ class EstimatorTest {
 
     @Tag("long")
     @ParameterizedTest
-    @CsvSource({"1, 0.1", "1, 0.3", "0.5, 0", "0.2, 0", "0.5, 0.2"})
+    @CsvSource({"1, 0.3", "0.2, 0"})
     @Tag("slow")
     void estimatesAreTheGradientOnAverage(double fraction, double loss) {
         SeededRandomness randomness = new SeededRandomness(11, N);

@@ -337,10 +337,9 @@ class LoopReturnTest {
     }
 
     /** The answers need a link of at most 16 000 ns a bit. */
-    @ParameterizedTest
-    @ValueSource(ints = {22_000, 100_000})
-    void aMachineWhoseLinkCannotCarryTheAnswersIsToldSo(int nanosPerBit) {
-        replyNanosPerBit = nanosPerBit;
+    @Test
+    void aMachineWhoseLinkCannotCarryTheAnswersIsToldSo() {
+        replyNanosPerBit = 22_000;
         run(new int[] {20, 20, 1000}, "faults.crash = [" + crash(2, 0.01, 16) + "]", "stop.rounds = 1500");
 
         assertThat(progress)

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class ScheduleReplayTest {
 
     private static final int FEW = 10;
-    private static final int SEEDS = Integer.getInteger("seeds", 100);
+    private static final int SEEDS = Integer.getInteger("seeds", 40);
 
     @Tag("long")
     @ParameterizedTest

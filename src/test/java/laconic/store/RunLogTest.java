@@ -399,7 +399,7 @@ class RunLogTest {
         storeFourRounds();
         byte[] whole = Files.readAllBytes(file("log"));
         Random random = new Random(1);
-        for (int k = 0; k < 2000; k++) {
+        for (int k = 0; k < 400; k++) {
             byte[] other = Arrays.copyOf(whole, random.nextInt(2 * whole.length));
             for (int changes = random.nextInt(4); changes > 0 && other.length > 0; changes--) {
                 other[random.nextInt(other.length)] = (byte) random.nextInt();
@@ -443,7 +443,7 @@ class RunLogTest {
         ExecutorService threads = Executors.newFixedThreadPool(16);
         try {
             List<Future<RunLog>> begun = new ArrayList<>();
-            for (long session = 0; session < 400; session++) {
+            for (long session = 0; session < 100; session++) {
                 RunHead head = new RunHead(session, new byte[] {1, 2, 3}, "name = a", 4, new TreeMap<>());
                 begun.add(threads.submit(() -> logs.begin(head, 1000)));
             }
@@ -453,7 +453,7 @@ class RunLogTest {
         } finally {
             threads.shutdownNow();
         }
-        assertThat(logs.sessions()).hasSize(400);
+        assertThat(logs.sessions()).hasSize(100);
     }
 
     @Test

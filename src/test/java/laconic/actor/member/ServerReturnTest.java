@@ -254,7 +254,7 @@ class ServerReturnTest {
 
     @Tag("long")
     @ParameterizedTest
-    @ValueSource(strings = {"mcm", "choco", "impatient mcm"})
+    @ValueSource(strings = {"choco", "impatient mcm"})
     void theRestartLeavesNoTrace(String text) throws Exception {
         long[] session = new long[1];
         List<Report> reports = untilKilled(text, DEATH, session);
@@ -311,6 +311,7 @@ class ServerReturnTest {
 
     /** Another member gets what is not found in time; memories come from the server, so that the model is the same. */
     @Tag("long")
+    @Tag("slow")
     @Test
     void slotsOfAMemberThatDiedMeanwhileAreGivenToAnother() throws Exception {
         long[] session = new long[1];

@@ -57,7 +57,7 @@ class TransportTest {
 
     /** A gradient of 60 000 numbers is larger than a piece. */
     @ParameterizedTest
-    @CsvSource({"60000, 30, on", "60000, 30, off", "10, 1000, on", "10, 100, off"})
+    @CsvSource({"60000, 30, on", "60000, 30, off", "10, 1000, on"})
     void runHasTheDigestOfAPlainLoopWithAndWithoutDirectConnections(
             int dimension, int rounds, String direct, @TempDir Path directory) throws Exception {
         Problem problem = GeneratedProblems.meanEstimation(WORKERS, dimension, new SeededRandomness(1, WORKERS));

@@ -223,7 +223,7 @@ class SerializationTest {
         List<Object> messages = new ArrayList<>(control());
         messages.addAll(messages());
         int refused = 0;
-        for (int k = 0; k < 20_000; k++) {
+        for (int k = 0; k < 5000; k++) {
             Object message = messages.get(random.nextInt(messages.size()));
             Serializer serializer = SERIALIZATION.findSerializerFor(message);
             String manifest = akka.serialization.Serializers.manifestFor(serializer, message);

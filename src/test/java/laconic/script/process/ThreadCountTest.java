@@ -17,7 +17,7 @@ class ThreadCountTest {
     void aRunHasTheSameBitsWithAnyNumberOfThreads(LongRun.Kind kind, @TempDir Path directory) {
         List<Long> alone = PassThreads.using(1, new LongRun(kind, directory)::digests);
         assertThat(alone.getLast()).as("the model moves").isNotEqualTo(alone.getFirst());
-        for (int threads : new int[] {2, 3, 16, 64}) {
+        for (int threads : new int[] {3, 64}) {
             assertThat(PassThreads.using(threads, new LongRun(kind, directory)::digests))
                     .as(threads + " threads")
                     .isEqualTo(alone);

@@ -24,7 +24,7 @@ class MainJobTest {
     @ValueSource(booleans = {false, true})
     void thatHoldsIfTheFirstMachineTrainsNothing(boolean hasOwnData) {
         boolean hasFetchedModel = false;
-        for (int seed = 1; seed <= Integer.getInteger("seeds", 10); seed++) {
+        for (int seed = 1; seed <= Seeds.of(5, 10); seed++) {
             MainJob job = new MainJob(seed, hasOwnData, false);
             assertThat(job.violation()).as("seed %d: %s", seed, job).isNull();
             hasFetchedModel |= job.hasModelOfStop();
@@ -63,7 +63,7 @@ class MainJobTest {
     @CsvSource({"false, false", "false, true", "true, false", "true, true"})
     void aWorkerThatWasRemovedDuringAnOutageIsDealtNoSteps(boolean hasOwnData, boolean gossips) {
         double[] outageSeconds = {1.5, 3.5, 20};
-        for (int seed = 1; seed <= Seeds.of(6); seed++) {
+        for (int seed = 1; seed <= Seeds.of(outageSeconds.length, 6); seed++) {
             MainJob job = MainJob.withRemoval(seed, hasOwnData, outageSeconds[seed % outageSeconds.length]);
             assertThat((gossips ? job.withGossip() : job).violation())
                     .as("seed %d: %s", seed, job)
@@ -86,7 +86,7 @@ class MainJobTest {
     void mostRoundsOfAnOverlapLeaveBeforeTheirReport() {
         int early = 0;
         int all = 0;
-        for (int seed = 1; seed <= 10; seed++) {
+        for (int seed = 1; seed <= Seeds.of(5, 10); seed++) {
             MainJob job = new MainJob(seed);
             job.scripts.alwaysOverlaps = true;
             assertThat(job.violation()).as("seed %d: %s", seed, job).isNull();

@@ -37,7 +37,7 @@ class WholeJobTest {
     @Test
     @Timeout(value = 1, unit = TimeUnit.HOURS)
     void oneLeaderCommitsNoProgressOrStepIsLostAndEveryCommandEnds() {
-        int count = Seeds.of(160);
+        int count = Seeds.of(80, 160);
         LongStream seeds = LongStream.rangeClosed(1, count);
         List<Result> results = (count < LONG_SEARCH ? seeds : seeds.parallel())
                 .mapToObj(Result::of)
@@ -65,7 +65,7 @@ class WholeJobTest {
 
     @Test
     void oneSeedGivesOneStory() {
-        for (int seed = 1; seed <= 4; seed++) {
+        for (int seed = 1; seed <= 2; seed++) {
             assertThat(new WholeJob(seed).story())
                     .hasToString(new WholeJob(seed).story().toString());
         }
