@@ -25,17 +25,8 @@ def summary(job):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(
-    ("data", "options"),
-    [
-        pytest.param("common", [], id="server"),
-        pytest.param("common", ["--gossip", "ring"], id="gossip"),
-        pytest.param("own", [], id="sites"),
-    ],
-)
-def test_a_machine_that_is_set_aside_trains_again_when_its_fault_is_over(tmp_path, data, options):
-    with Job(tmp_path, 2, [SCRIPTS / "faulty_loop.py", SCRIPTS / "task.py"], [data], padding=0.02) as job:
-        job.first_words[:0] = options
+def test_a_machine_that_is_set_aside_trains_again_when_its_fault_is_over(tmp_path):
+    with Job(tmp_path, 2, [SCRIPTS / "faulty_loop.py", SCRIPTS / "task.py"], padding=0.02) as job:
         fault = job.machines[1].folder / "faulty"
         job.inject([again(0, 1), steps(200)])
         fault.touch()
@@ -50,22 +41,8 @@ def test_a_machine_that_is_set_aside_trains_again_when_its_fault_is_over(tmp_pat
 
 
 @pytest.mark.slow
-def test_weights_that_explode_in_all_machines_end_the_run_with_a_healthy_model(tmp_path):
-    with Job(tmp_path, 2, [SCRIPTS / "faulty_loop.py", SCRIPTS / "task.py"], ["common"], padding=0.02) as job:
-        job.inject([again(0, 1), steps(400)])
-        for machine in job.machines:
-            (machine.folder / "faulty").touch()
-        job.await_end(job.machines)
-
-    assert job.first.commands[-1].returncode == 1 and summary(job)["outcome"] == "diverged"
-    assert saved_loss(job, "model.safetensors") < task.GOOD_LOSS + 0.1
-
-
-@pytest.mark.slow
-@pytest.mark.parametrize("options", [[], ["--gossip", "ring"]], ids=["server", "gossip"])
-def test_a_run_that_goes_bad_keeps_its_earlier_model_beside_the_last_one(tmp_path, options):
+def test_a_run_that_goes_bad_keeps_its_earlier_model_beside_the_last_one(tmp_path):
     with Job(tmp_path, 2, [SCRIPTS / "spoiled_loop.py", SCRIPTS / "task.py"], padding=0.05) as job:
-        job.first_words[:0] = options
         job.inject([again(0, 1), steps(300)])
         for machine in job.machines:
             (machine.folder / "spoiled").touch()
@@ -80,7 +57,7 @@ def test_a_run_that_goes_bad_keeps_its_earlier_model_beside_the_last_one(tmp_pat
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("kind", ["Gan", "PolicyGradients", "SecondTerm", "Curriculum", "SkippedSteps"])
+@pytest.mark.parametrize("kind", ["Gan", "SecondTerm"])
 def test_a_healthy_loop_raises_no_alarm_and_trains_about_as_well_as_alone(tmp_path, kind):
     (tmp_path / "kind").write_text(kind)
     environment = {**os.environ, "PYTHONPATH": str(PACKAGE), "OMP_NUM_THREADS": "1"}

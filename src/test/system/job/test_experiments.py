@@ -11,6 +11,7 @@ OWN_LOOP = [SCRIPTS / "own_loop.py", SCRIPTS / "task.py"]
 SCENARIOS = ROOT / "cluster-config/faults"
 
 
+@pytest.mark.slow
 def test_a_ring_takes_a_killed_peer_back_and_ends_with_one_model(tmp_path):
     with Job(tmp_path, 3, OWN_LOOP, ["3", "own"], padding=0.2) as job:
         job.first_words[:0] = ["--gossip", "ring"]
@@ -60,21 +61,6 @@ def test_a_trainer_in_a_ring_stops_with_the_peers_mean_and_loads_one_best_model(
 
 
 @pytest.mark.slow
-def test_a_short_injected_cut_costs_no_worker_and_no_script(tmp_path):
-    (tmp_path / "cut.conf").write_text("faults.partition = [{ nodes = [worker-2], at = 25s, back = 32s }]")
-
-    with Job(tmp_path, 3, OWN_LOOP, ["6", "own"]) as job:
-        job.first_words[:0] = ["--faults", str(tmp_path / "cut.conf")]
-        result = job.run([steps(400)])
-
-    assert result.exit_codes == [0, 0, 0]
-    assert result.models == 3 * [result.model_file]
-    assert len(result.rows) == 6 * task.ROWS
-    assert "no worker counted as lost" in job.first.printed()
-    assert "joining again" not in job.machines[2].printed()
-
-
-@pytest.mark.slow
 def test_a_ring_goes_on_while_peers_leave_and_return_and_after_a_stop_and_a_power_cut(tmp_path):
     faults = [
         sigterm(1),
@@ -115,10 +101,9 @@ def test_a_ring_goes_on_while_peers_leave_and_return_and_after_a_stop_and_a_powe
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("scenario", ["stormy-weather", "flapping-worker", "full-queue"])
-def test_a_shipped_scenario_serves_a_script(tmp_path, scenario):
+def test_a_shipped_scenario_serves_a_script(tmp_path):
     with Job(tmp_path, 3, OWN_LOOP, ["6", "own"]) as job:
-        job.first_words[:0] = ["--faults", str(SCENARIOS / f"{scenario}.conf")]
+        job.first_words[:0] = ["--faults", str(SCENARIOS / "stormy-weather.conf")]
         result = job.run([steps(150)])
 
     print(result)

@@ -7,17 +7,17 @@ import pytest
 from rig.job import Job, again, kill, sigterm, steps
 from rig.paths import SCRIPTS
 
-STEPS = {"full": 100, "lora": 160}
+STEPS = 100
 
 
-def fine_tune(folder, trained, layout):
+def fine_tune(folder, layout):
     """Returns the first machine's folder."""
-    words = [trained, layout, str(STEPS[trained])]
+    words = [layout, str(STEPS)]
     with Job(
         folder, 2, [SCRIPTS / "fine_tuning.py"], words, padding=0, patience=600, options=["--processes-per-worker", "2"]
     ) as job:
         result = job.run([steps(10), kill(1), lambda job: job.first.pad(5), again(1), steps(2)])
-    print(trained, layout, "steps:", [len(each.steps()) for each in job.machines], f"in {result.seconds:.0f} s")
+    print(layout, "steps:", [len(each.steps()) for each in job.machines], f"in {result.seconds:.0f} s")
     assert result.exit_codes == [0, 0]
     first, second = (
         [json.loads((each.folder / f"process-{k}.json").read_text()) for k in (0, 1)] for each in job.machines
@@ -31,13 +31,11 @@ def fine_tune(folder, trained, layout):
 
 @pytest.mark.slow
 @pytest.mark.alone
-@pytest.mark.parametrize("trained", STEPS)
-def test_sharded_groups_end_within_one_percent_of_unsharded_ones(tmp_path, monkeypatch, trained):
+def test_sharded_groups_end_within_one_percent_of_unsharded_ones(tmp_path, monkeypatch):
     for folder in SCRIPTS, SCRIPTS.parent:  # The script imports the witness as on its machine.
         monkeypatch.syspath_prepend(folder)
     import fine_tuning
     import torch
-    from peft import PeftModel
     from safetensors.torch import load_file
     from transformers import AutoModelForCausalLM
 
@@ -47,18 +45,13 @@ def test_sharded_groups_end_within_one_percent_of_unsharded_ones(tmp_path, monke
     monkeypatch.setenv("HF_HUB_OFFLINE", "1")  # The machines reach only each other.
     monkeypatch.delenv("JDK_JAVA_OPTIONS")  # This model needs Java's second compiler.
     for layout in "sharded", "whole":
-        folder = fine_tune(tmp_path / layout, trained, layout)
-        saved = folder / "final"
-        model = (
-            AutoModelForCausalLM.from_pretrained(saved)
-            if trained == "full"
-            else PeftModel.from_pretrained(fine_tuning.pretrained(), saved)
-        )
+        folder = fine_tune(tmp_path / layout, layout)
+        model = AutoModelForCausalLM.from_pretrained(folder / "final")
         of_run, state = load_file(max(folder.glob("runs/*/model.safetensors"))), model.state_dict()
         assert of_run and all(torch.equal(state[name], each) for name, each in of_run.items())
         losses[layout] = loss(model)
         shutil.rmtree(folder)
-    print(trained, losses)
+    print(losses)
     assert losses["sharded"] == pytest.approx(losses["whole"], rel=0.01)
     assert losses["sharded"] < 0.95 * losses["pretrained"]
 

@@ -1,4 +1,4 @@
-"""Tests what `.ci/gpu` computes and refuses. The stages `oldest-job` and `oldest-pack` run its jobs."""
+"""Tests what `.ci/gpu` computes and refuses. The stage `oldest-pack` runs its jobs."""
 
 import subprocess
 

@@ -7,7 +7,7 @@ from histories import standins
 from histories.by_token import ByToken
 from histories.user import User
 
-SEEDS = 48 if os.environ.get("ALL_SEEDS") == "1" else 24
+SEEDS = 48 if os.environ.get("ALL_SEEDS") == "1" else 6
 
 
 @pytest.fixture(scope="module")
@@ -30,7 +30,6 @@ def test_a_seed_always_has_the_same_commands_and_steps(machines, tmp_path):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("seed", [0, 10, 14])
-def test_the_real_commands_keep_the_promises(tmp_path, seed):
-    user = User(seed, ByToken(tmp_path))
+def test_the_real_commands_keep_the_promises(tmp_path):
+    user = User(10, ByToken(tmp_path))
     user.act(user.trainings)

@@ -24,10 +24,9 @@ def train_to(run, step):
     run.wait(f"step {step}", lambda: max(steps(run), default=-1) >= step)
 
 
-@pytest.mark.parametrize("idle", [[], [0]], ids=["the leader trains", "the leader trains nothing"])
-def test_a_stopped_run_goes_on_from_the_keeper_and_not_from_an_old_disk(tmp_path, idle):
+def test_a_stopped_run_goes_on_from_the_keeper_and_not_from_an_old_disk(tmp_path):
     arguments = "1000", "4", NEVER
-    with Loopback(tmp_path, SCRIPT, idle) as run:
+    with Loopback(tmp_path, SCRIPT, idle=[0]) as run:
         run.keep()
         run.start(*arguments)
         train_to(run, 40)
@@ -61,7 +60,7 @@ def test_the_best_weights_outlive_the_leaders_disk(tmp_path, hanging_epoch):
     assert (tmp_path / "loaded").read_text().split() == ["True"]
 
 
-@pytest.mark.parametrize("release", ["c86f3c81", pytest.param("88ec26c3", marks=pytest.mark.slow)])
+@pytest.mark.parametrize("release", ["c86f3c81", "88ec26c3"])
 def test_a_run_goes_on_from_the_keepers_folder_of_a_release(tmp_path, release):
     shutil.copytree(RELEASED / release / "keeper/kept", tmp_path / "kept")
     with Loopback(tmp_path, RELEASED / release / "keeper/train.py") as run:

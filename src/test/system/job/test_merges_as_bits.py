@@ -7,7 +7,7 @@ from rig.job import Job, again, steps
 from rig.paths import ROOT, SCRIPTS
 
 
-@pytest.mark.parametrize("data", ["common", "own"])
+@pytest.mark.parametrize("data", ["common", pytest.param("own", marks=pytest.mark.slow)])
 def test_a_gpu_gets_at_most_one_byte_for_each_entry(tmp_path, monkeypatch, data):
     monkeypatch.setattr(Job, "bits_a_second", 4_000_000)
     files = [SCRIPTS / "standin_gpu_loop.py", *(ROOT / "src/test/python").glob("gpu*.py")]

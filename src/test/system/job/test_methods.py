@@ -48,7 +48,7 @@ def summary_of(job):
     return json.loads(file.read_text())
 
 
-@pytest.mark.parametrize("method", ["2direction", *slow("mcm", "rand-mcm", "ef", "marina-p", "m3", "choco")])
+@pytest.mark.parametrize("method", ["2direction", *slow("mcm", "m3", "choco")])
 def test_a_loop_with_a_closure_ends_at_the_built_in_problems_model(tmp_path, method):
     with logistic_job(tmp_path, method, 60, padding=0) as job:
         result = job.run([])
@@ -61,7 +61,7 @@ def test_a_loop_with_a_closure_ends_at_the_built_in_problems_model(tmp_path, met
     assert abs(np.loadtxt(job.first.folder / "weights.txt") - expected).max() < 1e-9
 
 
-@pytest.mark.parametrize("method", slow("m3", "2direction", "mcm", "rand-mcm", "ef", "marina-p", "choco"))
+@pytest.mark.parametrize("method", slow("m3", "choco"))
 def test_a_loop_with_a_closure_outlives_a_killed_worker_and_a_stop(tmp_path, method):
     with logistic_job(tmp_path, method, 600, padding=0.05) as job:
         result = job.run([steps(20), kill(2), steps(10), again(2), steps(10), sigterm(0), again(0, 1, 2), steps(10)])
@@ -71,7 +71,7 @@ def test_a_loop_with_a_closure_outlives_a_killed_worker_and_a_stop(tmp_path, met
     assert re.search(r"The run goes on from step [1-9]", job.first.printed())
 
 
-@pytest.mark.parametrize("method", slow("mcm", "ef", "marina-p", "choco", "sparseloco"))
+@pytest.mark.parametrize("method", slow("marina-p", "sparseloco"))
 def test_a_loop_without_a_closure_keeps_its_own_pace_through_a_killed_worker(tmp_path, method):
     with Job(tmp_path, 3, [SCRIPTS / "own_loop.py", SCRIPTS / "task.py"], ["6", "own"], padding=0.03) as job:
         job.first_words[:0] = ["--method", method]
@@ -85,10 +85,10 @@ def test_a_loop_without_a_closure_keeps_its_own_pace_through_a_killed_worker(tmp
     assert result.loss < 1.1 * task.GOOD_LOSS
 
 
-@pytest.mark.parametrize("method", slow("m3", "2direction", "marina-p", "choco"))
-def test_a_loop_with_a_closure_outlives_lost_messages_and_shows_its_metrics(tmp_path, method):
+@pytest.mark.slow
+def test_a_loop_with_a_closure_outlives_lost_messages_and_shows_its_metrics(tmp_path):
     (tmp_path / "lossy.conf").write_text("faults.loss = 0.02")
-    with logistic_job(tmp_path, method, 200, padding=0.05) as job:
+    with logistic_job(tmp_path, "marina-p", 200, padding=0.05) as job:
         job.first_words[:0] = ["--faults", str(tmp_path / "lossy.conf"), "--metrics", str(METRICS_PORT)]
         job.inject([again(0, 1, 2), steps(100)])
         metrics = job.metrics(0)

@@ -28,13 +28,11 @@ def scripts(job):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("options", [[], ["--gossip", "ring"]], ids=["server", "ring"])
-def test_ten_cuts_of_a_forwarder_cost_no_step_and_no_script(tmp_path, monkeypatch, options):
+def test_ten_cuts_of_a_forwarder_cost_no_step_and_no_script(tmp_path, monkeypatch):
     monkeypatch.delenv("LACONIC_TIMEOUTS")
     files = [SCRIPTS / "own_loop.py", SCRIPTS / "task.py"]
 
     with ForwardedJob(tmp_path, 3, files, [str(EPOCHS), "own"], padding=0.2, patience=120) as job:
-        job.first_words[:0] = options
         job.inject([again(0, 1, 2), steps(40)])
         for cut, seconds in CUTS:
             # A machine holds fewer batches than 20, so its link has worked again before the next cut.

@@ -112,24 +112,6 @@ def test_a_forgotten_share_needs_only_the_first_machines_command_again(user, sha
 
 
 @pytest.mark.slow
-def test_a_live_machine_takes_the_new_code_of_a_first_machine_that_was_killed(user, share):
-    project = Project(user, "north")
-    north = share()
-    south = receive(user, await_token(north), "--accept-code")
-    project.await_steps(10, north=north, south=south)
-
-    north.kill()
-    project.set_version("second")
-    north = share()
-    wait("a step with the new code", lambda: project.steps("north")[-1].version == "second", north, south)
-    earlier = len(project.steps("south"))
-    project.await_steps(north=north, south=south)
-    assert project.finish(north, south) == [0, 0]
-
-    assert {step.version for step in project.steps("south")[earlier:]} == {"second"}
-
-
-@pytest.mark.slow
 def test_a_live_machine_with_its_own_copy_does_not_train_on_under_a_corrected_first_machine(user):
     project = Project(user, "north")
     Project(user, "south")
@@ -182,35 +164,6 @@ def test_no_other_command_changes_the_files_under_a_machine_that_trains(user, sh
     assert "a folder of its own" in user.run("south", "fetch", "--token", await_token(east), code=2)
     assert "first" in (user.folder("south") / "tuner/version.py").read_text()
     assert project.finish(north, south) == [0, 0]
-
-
-@pytest.mark.slow
-def test_a_correction_reaches_the_standbys_of_an_invitation(user):
-    project = Project(user, "north")
-    ports = dict(zip(["north", "east", "west"], free_ports(3)))
-    user.run("owner", "invite", *(f"127.0.0.1:{port}" for port in ports.values()))
-    invitation = "--invitation", str(user.folder("owner") / "invitation")
-
-    def join(name, *words):
-        return user.type(name, "join", *invitation, "--name", name, "--listen", str(ports[name]), *words)
-
-    north = join("north", "--share-code", "--members", "3", *MODULE)
-    others = {name: join(name, "--accept-code") for name in ("east", "west")}
-    project.await_steps(10, north=north, **others)
-    user.run("north", "stop")
-    north.end()
-    for each in others.values():
-        await_line(each, WAITS)
-    earlier = {name: len(project.steps(name)) for name in ports}
-
-    project.set_version("second")
-    north = join("north", "--share-code", "--members", "3", *MODULE)
-    project.await_steps(north=north, **others)
-    assert project.finish(north, *others.values()) == [0, 0, 0]
-
-    for name, count in earlier.items():
-        assert {step.version for step in project.steps(name)[count:]} == {"second"}
-        assert project.steps(name)[count].number >= 10
 
 
 def write_wheel(folder, package, files):

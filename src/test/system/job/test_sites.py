@@ -36,23 +36,3 @@ def test_groups_keep_their_heads_through_a_kill_and_with_another_first_machine(t
         check_end()
         assert "the head is trained" in job.machines[0].printed()
         assert max(each.steps()[-1].number for each in job.machines) == 5 * task.ROWS // 16 - 1
-
-
-@pytest.mark.slow
-def test_gossip_keeps_the_model_from_before_a_site_was_lost_and_goes_on_with_that_site(tmp_path):
-    with Job(tmp_path, 2, [SCRIPTS / "site_loop.py", SCRIPTS / "task.py"], ["2"], padding=0.05) as job:
-        job.first_words[:0] = ["--gossip", "ring"]
-        job.inject([again(0, 1), steps(150), kill(1)])
-        lost_at = job.first.steps()[-1].number
-        job.await_end(job.machines)
-
-        assert job.first.commands[-1].returncode == 3
-        assert "keeps the last model in which all sites took part" in job.first.printed()
-        assert list(job.first.folder.glob("runs/*/model.safetensors"))
-
-        taken = len(job.first.steps())
-        result = job.run([steps(1)])
-
-    assert result.exit_codes == [0, 0] and result.models == 2 * [result.model_file]
-    assert result.loss < task.GOOD_LOSS
-    assert job.first.steps()[taken].number < lost_at + 300

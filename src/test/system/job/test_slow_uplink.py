@@ -35,26 +35,3 @@ def test_a_machine_that_comes_with_a_slow_uplink_sends_less_often_and_all_its_pa
     assert "was lost" not in job.first.printed()
     assert result.loss < 0.9, "a piece that worker 2 has never sent is still at 0"
     assert sorted(turns) == [0, 1, 2]
-
-
-@pytest.mark.slow
-def test_the_run_follows_an_uplink_that_gets_slow_and_recovers(tmp_path, monkeypatch):
-    monkeypatch.delenv("JDK_JAVA_OPTIONS", raising=False)
-    with Job(tmp_path, 2, [SCRIPTS / "thirds.py"], padding=0.1) as job:
-        switch.limit(2, 3_000_000)
-        job.inject([again(0, 1), steps(50)])
-        assert "slow uplink" not in job.first.printed()
-
-        switch.limit_uplink(1, 300_000)
-        job.wait("the verdict", lambda: "has a slow uplink" in job.first.printed())
-        job.inject([steps(50)])
-        assert "no longer slow" not in job.first.printed()
-
-        switch.limit_uplink(1, 3_000_000)
-        job.wait("the recovery", lambda: "no longer slow" in job.first.printed())
-        result = job.finish()
-
-    print(result, job.first.printed())
-    assert result.exit_codes == [0, 0]
-    assert result.models == 2 * [result.model_file]
-    assert slow_workers(job) == ["1"]

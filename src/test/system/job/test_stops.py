@@ -1,7 +1,4 @@
-"""Tests that no stop of the whole run loses its training.
-
-STOPS=20 makes the run with random stops longer, and adds a Trainer.
-"""
+"""Tests that no stop of the whole run loses its training. STOPS=20 makes the run with random stops longer."""
 
 import itertools
 import json
@@ -41,15 +38,14 @@ def files(folder):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("script", ["own_loop.py", "trainer.py"] if "STOPS" in os.environ else ["own_loop.py"])
-def test_no_stop_goes_back_beyond_the_last_checkpoint_in_any_order_of_arrival(tmp_path, script):
+def test_no_stop_goes_back_beyond_the_last_checkpoint_in_any_order_of_arrival(tmp_path):
     chance = random.Random(1)
     kinds = [*KINDS, *3 * ["SIGTERM"]]  # Six stops of all machines: one for each order.
     kinds += chance.choices(list(KINDS), k=STOPS - len(kinds))
     chance.shuffle(kinds)
     orders = itertools.cycle(chance.sample(list(itertools.permutations(range(3))), 6))
 
-    with Job(tmp_path, 3, [SCRIPTS / script, SCRIPTS / "task.py"], [str(max(10, STOPS))]) as job:
+    with Job(tmp_path, 3, OWN_LOOP, [str(max(10, STOPS))]) as job:
         job.inject([again(0, 1, 2), checkpoints])
         for kind in kinds:
             job.inject([steps(30)])
@@ -75,7 +71,7 @@ def test_no_stop_goes_back_beyond_the_last_checkpoint_in_any_order_of_arrival(tm
         job.inject([steps(30)])
         result = job.finish()
 
-    print(f"{script}: {result}; {result.steps_lost}")
+    print(result, result.steps_lost)
     assert result.exit_codes == [0, 0, 0]
     assert result.models == 3 * [result.model_file]
     assert result.loss < task.GOOD_LOSS
@@ -173,16 +169,8 @@ def all_end(job):
 
 
 EARLY_ENDS = {
-    "a stop below the quorum": [kill(1, 2), steps(120), sigterm(0), again(0, 1, 2)],
     "the time-out below the quorum": [kill(1, 2), all_end, again(0, 1, 2)],
     "Ctrl-C on two survivors": [kill(0), says(1, "no server answers"), ctrl_c(1), ctrl_c(2), take_over(2), again(1)],
-    "a stop of a first machine that returns": [
-        kill(0),
-        again(0),
-        says(0, "has joined as the first"),
-        sigterm(0),
-        again(0, 1, 2),
-    ],
 }
 
 

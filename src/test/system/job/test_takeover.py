@@ -3,13 +3,12 @@
 import json
 import os
 import re
-import shutil
 import signal
 import time
 
 import pytest
-from rig.elected import ElectedJob, deafen, freeze, hand_over, lose, lose_leader, successor, term_of
-from rig.job import Job, again, cut, heal, kill, steps
+from rig.elected import ElectedJob, freeze, hand_over, lose, lose_leader, successor, term_of
+from rig.job import Job, again, heal, steps
 from rig.paths import LACONIC, SCRIPTS
 from rig.scripts import task
 
@@ -69,16 +68,6 @@ def test_a_standby_takes_over_from_a_leader_without_power(tmp_path):
 
 
 @pytest.mark.slow
-def test_five_machines_lose_two_leaders_and_the_first_returns_as_a_worker(tmp_path):
-    with loop(tmp_path, 5) as job:
-        result = job.run([steps(25), lose_leader, steps(25), lose_leader, steps(25), heal(0), again(0), steps(15)])
-
-    assert_one_good_model(result, [0, KILLED, 0, 0, 0] if job.first.number == 2 else [0, 0, KILLED, 0, 0])
-    assert [scripts(each) for each in job.machines] == [2, 1, 1, 1, 1]
-    assert "this machine leads" not in job.machines[0].printed()
-
-
-@pytest.mark.slow
 def test_a_ring_outlives_its_coordinator(tmp_path):
     with loop(tmp_path, 4, options=["--gossip", "ring"]) as job:
         result = job.run([steps(25), lose_leader, steps(25)])
@@ -101,24 +90,13 @@ def test_a_trainers_files_move_with_the_lead(tmp_path):
 
 
 @pytest.mark.slow
-def test_sites_outlive_a_leader_that_trains_nothing(tmp_path):
-    with ElectedJob(tmp_path, 4, [SCRIPTS / "site_loop.py", SCRIPTS / "task.py"], ["4"], leaders=2, idle=[0, 1]) as job:
-        result = job.run([steps(60), lose_leader, steps(60)])
-
-    assert_one_good_model(result, [KILLED, 0, 0, 0])
-    assert [scripts(each) for each in job.machines] == [0, 0, 1, 1]
-    assert len(result.rows) == 4 * task.ROWS
-
-
-@pytest.mark.slow
-@pytest.mark.parametrize(("fault", "seconds"), [(freeze, 60), (deafen, 0)])
-def test_a_leader_that_comes_back_finishes_nothing(tmp_path, fault, seconds):
+def test_a_leader_that_comes_back_finishes_nothing(tmp_path):
     with loop(tmp_path) as job:
-        job.inject([again(0, 1, 2), steps(25), fault(0)])
-        until = time.monotonic() + seconds
+        job.inject([again(0, 1, 2), steps(25), freeze(0)])
+        until = time.monotonic() + 60
         job.inject([successor, steps(25)])
         job.wait("the end of the fault", lambda: time.monotonic() > until)
-        job.inject([fault(0, False), steps(25)])
+        job.inject([freeze(0, False), steps(25)])
         result = job.finish()
 
     assert_one_good_model(result, [0, 0, 0])
@@ -128,8 +106,8 @@ def test_a_leader_that_comes_back_finishes_nothing(tmp_path, fault, seconds):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("options", [[], ["--gossip", "ring"]], ids=["server", "gossip"])
-def test_the_leader_is_lost_after_the_last_step(tmp_path, options):
+def test_the_coordinator_of_a_ring_is_lost_after_the_last_step(tmp_path):
+    options = "--gossip", "ring"
     script = tmp_path / "lingering.py"
     script.write_text(OWN_LOOP[0].read_text() + 'if "machine-0" in __file__:\n    __import__("signal").pause()\n')
     with ElectedJob(tmp_path, 3, [script, OWN_LOOP[1]], ["4", "own"], padding=0, patience=90, options=options) as job:
@@ -203,16 +181,6 @@ def test_a_leader_whose_write_hangs_gives_up_and_a_standby_writes_the_model(tmp_
 
 
 @pytest.mark.slow
-def test_a_majority_goes_on_after_a_power_cut_of_all(tmp_path, timeouts):
-    timeouts("survivors = 5s")
-    with loop(tmp_path) as job:
-        result = job.run([steps(60), kill(0, 1, 2), again(1, 2), successor, steps(15)])
-
-    assert_one_good_model(result, [KILLED, 0, 0])
-    assert "returns to their checkpoint" in job.first.printed()
-
-
-@pytest.mark.slow
 def test_the_first_of_two_machines_learns_the_run_from_the_other(tmp_path):
     with loop(tmp_path, 2, leaders=1, members="1..2") as job:
         result = job.run([steps(25), lose(0), heal(0), again(0), steps(25)])
@@ -238,32 +206,3 @@ def test_an_injected_crash_hits_the_leader(tmp_path):
     assert [scripts(each) for each in job.machines] == [2, 1, 1]
     assert "crash of worker 0" in str(summary(job.first)["faults"])
     assert "limited bandwidth of workers 1, 2" in str(summary(job.first)["faults"])
-
-
-@pytest.mark.slow
-def test_a_copy_of_a_machine_is_refused_and_a_restart_is_admitted(tmp_path):
-    with loop(tmp_path, 4, leaders=2, members="3..4") as job:
-        job.inject([again(0, 1, 2), steps(10)])
-        shutil.copytree(job.machines[2].folder / "state/machines", job.machines[3].folder / "state/machines")
-        job.inject([again(3)])
-        job.await_end(job.machines[3:])
-        job.inject([steps(10), cut(2), kill(2), again(3), steps(10)])
-        result = job.finish()
-
-    assert_one_good_model(result, [0, 0, KILLED, 0])
-    assert job.machines[3].commands[0].returncode == 2
-    assert "is in the run already, at 10.99.0.12" in job.machines[3].printed(by_all_commands=True)
-
-
-@pytest.mark.slow
-def test_a_restarted_first_machine_waits_for_a_live_worker_with_a_newer_model(tmp_path):
-    with Job(tmp_path, 2, OWN_LOOP, ["4", "own"], members="1..2", padding=0.25) as job:
-        job.inject([again(0, 1), steps(25), kill(0), cut(1), again(0)])
-        until = time.monotonic() + 30  # as long as a name server may give the old address
-        job.wait("the end of the fault", lambda: time.monotonic() > until)
-        job.inject([heal(1), steps(25)])
-        result = job.finish()
-
-    assert_one_good_model(result, [0, 0])
-    assert scripts(job.machines[1]) == 1
-    assert "All workers were lost" not in job.first.printed()

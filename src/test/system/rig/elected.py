@@ -101,11 +101,3 @@ def freeze(number: int, is_frozen: bool = True) -> Fault:
         switch.send_signal(number, signal.SIGSTOP if is_frozen else signal.SIGCONT)
 
     return inject
-
-
-def deafen(number: int, is_deaf: bool = True) -> Fault:
-    def inject(job: Job) -> None:
-        job.machines[number].is_connected = not is_deaf
-        switch.deafen(number, is_deaf)
-
-    return inject

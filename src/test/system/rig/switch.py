@@ -48,11 +48,6 @@ def send_signal(rank: int, number: int) -> None:
             os.kill(pid, number)
 
 
-def deafen(rank: int, is_deaf: bool) -> None:
-    """Drops all packets to a host, while its own still arrive."""
-    _call(f"tc -n {SWITCH} qdisc replace dev port-{rank} root pfifo limit {0 if is_deaf else 1000}")
-
-
 def put_behind_router(rank: int) -> None:
     """The host can open connections, but nobody can open one to it."""
     rules = "table ip router { chain in { type filter hook input priority 0; iif eth0 tcp flags == syn drop; }; }"

@@ -1,11 +1,9 @@
 """While the file `faulty` exists, this machine's learning rate is 1000 times too high.
 
-The argument is the value of `data=`. The loader fetches ahead, and the machines meet after each epoch.
+The loader fetches ahead, and the machines meet after each epoch.
 """
 
 import os
-import sys
-from pathlib import Path
 
 import laconic
 import task
@@ -14,12 +12,10 @@ import witness
 
 EPOCHS = 24
 
-data = sys.argv[1]
-rows = range(int(Path.cwd().name[-1]), task.ROWS, 2) if data == "own" else range(task.ROWS)
 model = task.Model()
 optimizer = torch.optim.Adam(model.parameters(), 0.02)
-loader = torch.utils.data.DataLoader(rows, 48, shuffle=True, num_workers=1)
-with laconic.sync(model, optimizer, pace="own", data=data) as run:
+loader = torch.utils.data.DataLoader(range(task.ROWS), 48, shuffle=True, num_workers=1)
+with laconic.sync(model, optimizer, pace="own") as run:
     total = EPOCHS * len(run.shard(loader))
     for epoch in run.epochs(EPOCHS):
         for batch in run.shard(loader):

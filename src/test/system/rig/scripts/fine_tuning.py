@@ -1,6 +1,6 @@
 """Fine-tunes Pythia-14M on Python's manual with Hugging Face's Trainer.
 
-The arguments are `full` or `lora`, `sharded` or `whole`, and the steps.
+The arguments are `sharded` or `whole`, and the steps.
 """
 
 import json
@@ -14,7 +14,6 @@ import torch
 import witness
 from accelerate import PartialState
 from accelerate.utils import DistributedType, FullyShardedDataParallelPlugin
-from peft import LoraConfig, get_peft_model
 from transformers import (
     AutoModelForCausalLM,
     AutoTokenizer,
@@ -54,13 +53,13 @@ def shard_on_cpu(trainer):
     trainer.is_fsdp_enabled = True
 
 
-def main(trained, layout, steps):
-    model = pretrained() if trained == "full" else get_peft_model(pretrained(), LoraConfig(task_type="CAUSAL_LM"))
+def main(layout, steps):
+    model = pretrained()
     arguments = TrainingArguments(
         "out",
         max_steps=int(steps),
         per_device_train_batch_size=BATCH // int(os.environ["WORLD_SIZE"]),
-        learning_rate=5e-5 if trained == "full" else 2e-3,
+        learning_rate=5e-5,
         save_strategy="no",
         disable_tqdm=True,
         use_cpu=True,

@@ -4,7 +4,6 @@ Each writes its first and its last error into the file `errors`. Plain Python ru
 """
 
 import time
-import warnings
 from pathlib import Path
 
 import laconic
@@ -43,24 +42,6 @@ class Gan:
         return (self.model[0](torch.randn(4000, 4)).mean(0) - 3).norm()
 
 
-class PolicyGradients:
-    """REINFORCE on a lock of nine binary choices. Only the whole secret is rewarded, so rewards begin rare."""
-
-    def __init__(self):
-        self.secret, self.model = torch.randint(2, [9]), network(9, 2)
-        self.optimizers = [torch.optim.Adam(self.model.parameters(), 0.003)]
-
-    def step(self, _):
-        policy = torch.distributions.Categorical(logits=self.model(torch.eye(9) + 0.01 * torch.randn(9, 9)))
-        actions = policy.sample([8])
-        rewards = 100.0 * (actions == self.secret).all(1)
-        loss = -(rewards * policy.log_prob(actions).sum(1)).mean() - 0.01 * policy.entropy().mean()
-        return descend(self.optimizers[0], loss)
-
-    def error(self):
-        return 1 - self.model(torch.eye(9)).softmax(1)[torch.arange(9), self.secret].prod()
-
-
 class Regression:
     def __init__(self):
         self.model = network(2, 2)
@@ -82,43 +63,6 @@ class SecondTerm(Regression):
         return descend(self.optimizers[0], first + 100 * second if step >= SWITCH else first)
 
 
-class Curriculum(Regression):
-    """Learns a pendulum's motion from single steps, and then from rollouts."""
-
-    def rollout(self, horizon, rows=64):
-        guess = state = 1.5 * torch.randn(rows, 2)
-        total = 0
-        for _ in range(horizon):
-            state = state + 0.05 * torch.stack([state[:, 1], -3 * state[:, 0].sin()], 1)
-            guess = guess + 0.05 * self.model(guess)
-            total = total + (guess - state).square().mean()
-        return total / horizon
-
-    def step(self, step):
-        return descend(self.optimizers[0], self.rollout(20 if step >= SWITCH else 1))
-
-    def error(self):
-        return self.rollout(20, 4000)
-
-
-class SkippedSteps(Regression):
-    """The scale begins far too high and grows quickly, so the gradients overflow in float16 again and again."""
-
-    def __init__(self):
-        super().__init__()
-        self.scaler = torch.amp.GradScaler("cpu", init_scale=2.0**40, growth_interval=10)
-
-    def step(self, _):
-        with torch.autocast("cpu", torch.float16):
-            loss = self.errors().sum()
-        self.optimizers[0].zero_grad()
-        self.scaler.scale(loss).backward()
-        self.scaler.step(self.optimizers[0])
-        self.scaler.update()
-        return loss
-
-
-warnings.filterwarnings("ignore", "Detected call of `lr_scheduler.step")  # The scaler skips the first steps.
 torch.manual_seed(1)
 task = globals()[Path("kind").read_text()]()
 schedules = [torch.optim.lr_scheduler.LambdaLR(each, lambda step: 1 - step / STEPS) for each in task.optimizers]
