@@ -18,7 +18,7 @@
   <logger name="io.netty" level="ERROR"/>
 
   <!-- Who waits for a cluster hears from Laconic what is wrong. -->
-  <logger name="akka.cluster.Cluster" level="ERROR"/>
+  <logger name="akka.cluster.Cluster" level="OFF"/>
   <logger name="akka.remote.RemoteWatcher" level="ERROR"/>
   <logger name="akka.remote.PhiAccrualFailureDetector" level="ERROR"/>
   <logger name="akka.remote.artery.InboundHandshake" level="ERROR"/>

@@ -121,7 +121,7 @@ class ArchitectureTest {
     /** All other code decides by types. */
     @Test
     void onlyDecodersAndReadersOfFilesKnowEarlierFormats() {
-        String decoders = "Control|ReportFrames";
+        String decoders = "ReportFrames";
         String readers = "RunRecord|EarlierChoice|ScriptRecord|Run|ExperimentFile|RunFolder";
         noClasses()
                 .that()

@@ -13,9 +13,6 @@ import laconic.experiment.Experiment;
 import laconic.experiment.trial.Trial;
 import laconic.job.training.ExperimentOptions;
 import laconic.job.training.Training;
-import laconic.network.ClusterException;
-import laconic.node.Report.Finished.Cause;
-import laconic.node.ScriptQuestion;
 import laconic.process.ExitCodes;
 import laconic.report.terminal.ProgressLine;
 import picocli.CommandLine.Command;
@@ -79,7 +76,8 @@ final class SubmitCommand extends Subcommand {
         Consumer<String> notices = ProgressLine.notices(output.quiet(), err());
         if (checked.needsScript()) {
             notices.accept("asking a member for the script's model; one must join within a minute");
-            ClusterSubmission.Resolved resolved = resolve(experiment.question(checked, null), notices);
+            ClusterSubmission.Resolved resolved = ClusterSubmission.resolve(
+                    cluster, client.client(), experiment.question(checked, null).text(), first, notices);
             checked = Experiment.parse(resolved.text(), "the member's answer", Path.of(""), List.of());
             first = resolved.member();
             experiment.whyNotAutomatic(checked).ifPresent(notices);
@@ -89,18 +87,6 @@ final class SubmitCommand extends Subcommand {
         }
         return new Training(checked, output.folder(checked.name()), console(output))
                 .onCluster(cluster, trial -> submit(trial, notices));
-    }
-
-    private ClusterSubmission.Resolved resolve(ScriptQuestion question, Consumer<String> notices) throws Exception {
-        try {
-            return ClusterSubmission.resolve(cluster, client.client(), question.text(), first, notices);
-        } catch (ClusterException e) {
-            if (question.ifServed() == null || e.runCause() != Cause.NEEDS_LOOP) {
-                throw e;
-            }
-            // A member of an earlier release has read only the first experiment.
-            return ClusterSubmission.resolve(cluster, client.client(), question.ifServed(), first, notices);
-        }
     }
 
     private ClusterSubmission submit(Trial trial, Consumer<String> notices) throws Exception {

@@ -35,7 +35,11 @@ public final class EarlierRecord {
                 || text(folder, "stopped").equals("ended")) {
             fields.put("state", "FINISHED");
         } else if (Files.exists(folder.resolve("stopped"))) {
-            fields.put("state", StoredText.namesCheckpoint(text(folder, "stopped")) ? "STOPPED" : "INTERRUPTED");
+            fields.put(
+                    "state",
+                    text(folder, "stopped").matches("(?s).*the checkpoint (of step \\d+ )?is written.*")
+                            ? "STOPPED"
+                            : "INTERRUPTED");
         }
         return fields;
     }

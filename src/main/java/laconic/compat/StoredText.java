@@ -4,7 +4,6 @@ import java.util.function.IntUnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
-import laconic.node.DismissalCause;
 import laconic.node.Report;
 import laconic.node.Report.Finished.Cause;
 import laconic.node.event.LoopProgress;
@@ -17,8 +16,8 @@ import laconic.node.event.Validation;
 import laconic.node.event.Wording;
 
 /**
- * The only reader of Laconic's own sentences. Released formats have them in place of records: a run directory, a server's log, and the frames
- * that mixed releases share. So the wordings here and in {@link Wording} cannot change.
+ * The only reader of Laconic's own sentences. Stored formats have them in place of records: a run directory, and the log of an earlier
+ * release's server. So the wordings here and in {@link Wording} cannot change.
  */
 public final class StoredText {
 
@@ -77,16 +76,10 @@ public final class StoredText {
         return isLostState ? new RunEvent.LostState(text) : new RunEvent.Warning(text);
     }
 
-    /** The cause in a run's {@code stop_reason}, or in a rejection. */
+    /** The cause in a run's {@code stop_reason}, or in the reason of a logged end. */
     public static Cause cause(String reason) {
         if (reason.startsWith(Wording.TRAINING_OVER)) {
             return Cause.AFTER_TRAINING;
-        }
-        if (reason.contains(Wording.FORMER_FIRST)) {
-            return Cause.FORMER_FIRST;
-        }
-        if (reason.contains(Wording.ONLY_FOR_LOOPS)) {
-            return Cause.NEEDS_LOOP;
         }
         if (reason.contains(Wording.LEFT) && !reason.startsWith(Wording.EARLY)) {
             return reason.matches("(all \\w+ have|worker \\d+ has)" + Wording.LEFT + Wording.LOOP_OVER)
@@ -101,24 +94,14 @@ public final class StoredText {
         };
     }
 
-    /** Whether a node has left because its script has finished training. */
-    public static boolean isLoopOver(String reason) {
-        return reason.endsWith(Wording.LOOP_OVER);
-    }
-
-    /** The cause of a dismissal that has only its sentence. */
-    public static DismissalCause dismissal(int exitCode, String reason) {
-        if (reason.startsWith(Wording.FIRST_STOPPED) || reason.startsWith("the server's member was stopped")) {
-            return DismissalCause.ofStop(namesCheckpoint(reason));
+    /** The cause in the detail of a logged incident. */
+    public static Report.Incident.Cause cause(Report.Incident.Kind kind, String detail) {
+        if (!kind.isLoss()) {
+            return Report.Incident.Cause.OTHER;
         }
-        return exitCode == 0 || reason.startsWith("the run has ended with exit code ")
-                ? DismissalCause.ofEnd(exitCode)
-                : DismissalCause.OTHER;
-    }
-
-    /** Whether the first machine's words on a stop say that its checkpoint is written. */
-    static boolean namesCheckpoint(String said) {
-        return said.matches("(?s).*the checkpoint (of step \\d+ )?is written.*");
+        return detail.equals(Wording.REMOVED)
+                ? Report.Incident.Cause.REMOVAL
+                : Report.Incident.Cause.ofLoss(detail.endsWith(Wording.LOOP_OVER));
     }
 
     /** The sentence of the choice in an experiment file; empty if there is none. */

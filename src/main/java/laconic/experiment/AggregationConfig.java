@@ -11,7 +11,7 @@ public final class AggregationConfig {
         AUTO
     }
 
-    /** It has no default, so that members of earlier releases can read a run that omits it. */
+    /** It has no default, so that the text of a stored run that omits it stays the same. */
     static final Key<Rule> KEY = Key.optional(
             "aggregation",
             Kind.choice(Rule.class),

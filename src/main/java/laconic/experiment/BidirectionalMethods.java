@@ -71,7 +71,7 @@ final class BidirectionalMethods {
                     "double-squeeze",
                     "error feedback at workers and server",
                     "Tang, Yu, Lian, Zhang, Liu 2019, arXiv:1905.05957, algorithm 1",
-                    // No defaults, so that members of earlier releases can read a run that omits these keys.
+                    // No defaults, so that the text of a stored run that omits these keys stays the same.
                     List.of(
                             STEP,
                             UP,

@@ -110,11 +110,6 @@ public final class Experiment {
         LocalConfig.check(settings);
         AggregationConfig.check(settings, gossips(), fragments() != 0);
         ParticipationConfig.checkSenders(settings);
-        Settings evaluate = settings.get(ExperimentKeys.EVALUATE);
-        if (!hasScript() && evaluate.get(ExperimentKeys.SEND_MODEL) != null) {
-            throw evaluate.place(ExperimentKeys.SEND_MODEL)
-                    .refuse("is for problem.type = process; the server evaluates other models itself");
-        }
         boolean gossip = gossips();
         if (gossip && settings.given(ExperimentKeys.PARTICIPATION)) {
             throw settings.place(ExperimentKeys.PARTICIPATION)
@@ -196,7 +191,7 @@ public final class Experiment {
                 ? all.without(ExperimentKeys.PARTICIPATION)
                 : all.without(ExperimentKeys.TOPOLOGY).without(ExperimentKeys.MEMBERSHIP);
         written = isAutomatic() ? written.without(ExperimentKeys.METHOD) : written;
-        // Earlier releases refuse the section beside slices.
+        // The texts of stored runs lack the section beside slices.
         boolean left = slices() > 0 && !settings.given(ExperimentKeys.PARTICIPATION);
         return (left ? written.without(ExperimentKeys.PARTICIPATION) : written).text()
                 + (isAutomatic() ? AutomaticRules.methodText(this) : "");
@@ -281,11 +276,6 @@ public final class Experiment {
     /** The rounds in which every coordinate is sent once; 0 without fragments, and negative if the run chooses. */
     public int fragments() {
         return settings.intOr(ExperimentKeys.FRAGMENTS, 0);
-    }
-
-    /** Whether each evaluation sends a script's model to a worker and gets its file back. Known after assembly. */
-    public boolean sendsModel() {
-        return !Boolean.FALSE.equals(settings.get(ExperimentKeys.EVALUATE).get(ExperimentKeys.SEND_MODEL));
     }
 
     /** The script's file on this machine; null if there is none. */

@@ -119,10 +119,8 @@ public final class ExperimentKeys {
             LocalConfig.orAuto(Kind.whole(1, Long.MAX_VALUE)),
             1L,
             "rounds between evaluations; for a script by default auto, which gives a curve of up to 100 points");
-    public static final Key<Boolean> SEND_MODEL = Key.optional(
-            "send-model",
-            Kind.flag(),
-            "true: each evaluation sends a script's model to a worker, and its file back, as earlier releases need it");
+    public static final Key<Boolean> SEND_MODEL =
+            Key.optional("send-model", Kind.flag(), "has no effect; the files of earlier runs have it");
     public static final Key<Settings> EVALUATE =
             Settings.section("evaluate", List.of(EVERY, SEND_MODEL), "when loss and gap are computed");
 

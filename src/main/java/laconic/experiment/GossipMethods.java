@@ -158,7 +158,6 @@ final class GossipMethods {
                 experiment.settings().get(ExperimentKeys.MEMBERSHIP),
                 ExperimentKeys.DIVIDED,
                 CoordinatorNode.Divided.CONTINUE);
-        require(experiment.settings().get(ExperimentKeys.EVALUATE), ExperimentKeys.SEND_MODEL, false);
     }
 
     private static <T> void require(Settings section, Key<T> key, T value) {

@@ -5,7 +5,6 @@ import com.typesafe.config.ConfigValue;
 import java.util.List;
 import java.util.Locale;
 import laconic.method.Method;
-import laconic.node.event.Wording;
 import laconic.script.choice.GossipRule;
 import laconic.script.choice.LocalStepPlan;
 import laconic.script.choice.PresetRule;
@@ -132,7 +131,7 @@ public final class LocalConfig {
         if (isAutomatic(experiment)) {
             throw experiment
                     .place(ExperimentKeys.METHOD)
-                    .refuse("is missing: " + Wording.ONLY_FOR_LOOPS
+                    .refuse("is missing: a run chooses its settings only for a script"
                             + " with laconic.sync or laconic.steps; take method.type = sgd with a step");
         }
         if (delay(local) != 0 || choosesSteps(experiment)) {

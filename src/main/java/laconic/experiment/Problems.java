@@ -36,7 +36,6 @@ public final class Problems {
      * @param hasPreset whether a script may take local steps although {@code rounds} has none yet
      * @param scripts that may be run here; null for none
      * @param range coordinates that are copied, stored or sent at a time
-     * @param sendsModel whether evaluations send a script's model to a worker and back
      * @param wire the type of values in messages
      */
     public record Given(
@@ -50,7 +49,6 @@ public final class Problems {
             boolean hasPreset,
             Scripts scripts,
             int range,
-            boolean sendsModel,
             long evaluateEvery,
             Wire wire) {}
 

@@ -135,7 +135,7 @@ public final class ProcessProblem {
         return new ScriptModel(
                 processes,
                 new ScriptEvaluator(
-                        processes, rows, given.peers() && !given.rounds().gossips(), given.sendsModel()),
+                        processes, rows, given.peers() && !given.rounds().gossips()),
                 given.rounds(),
                 s.get(WEIGHT_DECAY),
                 learningRate(s),
@@ -418,8 +418,8 @@ public final class ProcessProblem {
     }
 
     /**
-     * Defaults {@link ExperimentKeys#SEND_MODEL} to false for a script. A cluster run with layers but without this key is left unchanged:
-     * an earlier release began it, and members of that release may still take part.
+     * Writes {@link ExperimentKeys#SEND_MODEL} into a script's experiment. The key has no effect, but stored runs are found by their text.
+     * A cluster's run with layers but without the key is older than the key, and keeps its text.
      */
     public static Experiment evaluating(Experiment experiment, Scripts scripts) {
         Settings evaluate = experiment.settings().get(ExperimentKeys.EVALUATE);

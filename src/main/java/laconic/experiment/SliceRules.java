@@ -65,7 +65,7 @@ public final class SliceRules {
         return experiment.place(key).refuse("= " + experiment.textOf(key.name()) + " " + why);
     }
 
-    /** Replaces {@code slice-parts = auto} by a number. One part leaves no key, so that earlier releases can read the experiment. */
+    /** Replaces {@code slice-parts = auto} by a number. One part leaves no key, as in the texts of stored runs. */
     public static Experiment withParts(Experiment experiment, long dimension) {
         Long given = experiment.settings().get(ExperimentKeys.SLICE_PARTS);
         if (given == null || given > 1) {

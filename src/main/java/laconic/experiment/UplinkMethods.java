@@ -40,7 +40,7 @@ import laconic.method.StepSize;
 /** The catalogue entries of the methods that compress only uplinks, or nothing. */
 final class UplinkMethods {
 
-    /** It has no default, so that members of earlier releases can read a run that omits it. */
+    /** It has no default, so that the text of a stored run that omits it stays the same. */
     private static final Key<?> EF_DOWN = Key.optional(
             DOWN.name(), DOWN.kind(), "compressor of the server's answer, with error feedback; the paper has none");
 

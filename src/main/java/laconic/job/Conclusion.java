@@ -5,7 +5,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import laconic.node.DismissalCause;
-import laconic.node.event.Wording;
 import laconic.process.ExitCodes;
 import laconic.script.message.KeptAtStop;
 import laconic.store.RunRecord;
@@ -107,7 +106,7 @@ final class Conclusion {
         kept.map(KeptAtStop::sentence).ifPresent(terminal::notice);
         boolean isWritten = kept.filter(KeptAtStop::isWritten).isPresent();
         DismissalCause cause = isByOwner && isWritten ? DismissalCause.REQUESTED : DismissalCause.ofStop(isWritten);
-        String reason = (isByOwner ? "laconic stop has ended the run" : Wording.FIRST_STOPPED + ", and the run with it")
+        String reason = (isByOwner ? "laconic stop has ended the run" : "the first machine was stopped, and the run with it")
                 + kept.map(each -> "; " + each.sentenceForOthers()).orElse("");
         Ending why = new Ending(ExitCodes.UNFINISHED, cause, reason + continuation());
         return outcome(steps, server.interruptRun(advice()))

@@ -1,6 +1,6 @@
 package laconic.node;
 
-/** Why a machine's command ends. The names are part of the wire format. */
+/** Why a machine's command ends. */
 public enum DismissalCause {
     FINISHED,
     /** The run has failed or diverged. */
@@ -13,10 +13,6 @@ public enum DismissalCause {
     OTHER,
     /** As {@link #STOPPED}, but by {@code laconic stop}. So no machine is about to vanish. */
     REQUESTED;
-
-    public static DismissalCause ofEnd(int exitCode) {
-        return exitCode == 0 ? FINISHED : FAILED;
-    }
 
     public static DismissalCause ofStop(boolean hasCheckpoint) {
         return hasCheckpoint ? STOPPED : INTERRUPTED;

@@ -272,17 +272,8 @@ public sealed interface Message {
         }
     }
 
-    /**
-     * Node to hub: the reply to an {@link EvaluationRequest}.
-     *
-     * @param file the evaluated model as a file for users; empty if the hub requests the file by {@link Fetch}
-     */
-    record EvaluationResult(long round, Evaluator.Evaluation at, byte[] file) implements Message {
-        @Override
-        public long otherBytes() {
-            return file.length;
-        }
-    }
+    /** Node to hub: the reply to an {@link EvaluationRequest}. The hub may then {@link Fetch} the model's file. */
+    record EvaluationResult(long round, Evaluator.Evaluation at) implements Message {}
 
     /**
      * Server of a slice to hub: its part of the model after {@code round} rounds. The reply is an {@link EvaluationResult}.

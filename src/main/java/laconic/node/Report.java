@@ -105,27 +105,41 @@ public sealed interface Report {
      * A fault or membership change that the protocol handled, and that may interest an operator or an alert.
      *
      * @param nanos the hub's clock, set by the hub's host; 0 until the incident arrives there
-     * @param isEndOfLoop whether a node is lost only because its script has finished training
      */
-    record Incident(Kind kind, int node, long round, String detail, long nanos, boolean isEndOfLoop) implements Report {
+    record Incident(Kind kind, int node, long round, String detail, long nanos, Cause cause) implements Report {
 
-        public Incident(Kind kind, int node, long round, String detail, long nanos) {
-            this(kind, node, round, detail, nanos, false);
+        /** Why a node is lost. The order is a stored format. */
+        public enum Cause {
+            /** A fault, or the incident is no loss. */
+            OTHER,
+            /** The node's script has finished training. */
+            END_OF_LOOP,
+            /** The run's owner has removed the node's machine. */
+            REMOVAL;
+
+            public static Cause ofLoss(boolean hasLeft) {
+                return hasLeft ? END_OF_LOOP : OTHER;
+            }
         }
 
-        /** The detail of a loss that the owner has ordered. A frame has no other place for that. */
-        private static final String REMOVED = "its machine was removed";
+        public Incident(Kind kind, int node, long round, String detail, long nanos) {
+            this(kind, node, round, detail, nanos, Cause.OTHER);
+        }
 
         public boolean isLoss() {
-            return kind == Kind.WORKER_LOST || kind == Kind.PEER_LOST;
+            return kind.isLoss();
+        }
+
+        public boolean isEndOfLoop() {
+            return cause == Cause.END_OF_LOOP;
         }
 
         public Incident asRemoval() {
-            return new Incident(kind, node, round, REMOVED, nanos);
+            return new Incident(kind, node, round, Wording.REMOVED, nanos, Cause.REMOVAL);
         }
 
         public boolean isRemoval() {
-            return isLoss() && REMOVED.equals(detail);
+            return cause == Cause.REMOVAL;
         }
 
         /** An incident without a time yet. */
@@ -136,7 +150,7 @@ public sealed interface Report {
         /** Stamps an incident that has no time yet. Returns any other report unchanged. */
         public static Report at(long nanos, Report report) {
             return report instanceof Incident it && it.nanos == 0
-                    ? new Incident(it.kind, it.node, it.round, it.detail, nanos, it.isEndOfLoop)
+                    ? new Incident(it.kind, it.node, it.round, it.detail, nanos, it.cause)
                     : report;
         }
 
@@ -168,7 +182,11 @@ public sealed interface Report {
             /** A worker that was lost counts again. */
             WORKER_RETURNED,
             /** A slice of the server has moved to this worker, with its residual. */
-            SLICE_MOVED
+            SLICE_MOVED;
+
+            public boolean isLoss() {
+                return this == WORKER_LOST || this == PEER_LOST;
+            }
         }
     }
 
@@ -193,6 +211,7 @@ public sealed interface Report {
             Outcome outcome, String reason, Ranges ranges, List<Absent> absent, OptionalLong knownDigest, Cause cause)
             implements Report {
 
+        /** The order is a stored format. */
         public enum Cause {
             /** The scripts have finished their training. */
             TRAINED,
@@ -206,8 +225,6 @@ public sealed interface Report {
             AFTER_TRAINING,
             /** A machine has refused the first machine, because the run has gone on under another one. */
             FORMER_FIRST,
-            /** A member has refused the automatic settings, because the script has no training loop. */
-            NEEDS_LOOP,
             /** A signal has ended the recording of the run. */
             INTERRUPTED,
             OTHER;
@@ -230,7 +247,7 @@ public sealed interface Report {
             this(outcome, reason, Ranges.of(new double[0]), List.of(), OptionalLong.empty(), cause);
         }
 
-        /** A released constructor, whose callers cancel a run with the reason {@link #CANCELLED}. */
+        /** The reason {@link #CANCELLED} cancels the run. */
         public Finished(Outcome outcome, String reason, double[] model, List<Absent> absent) {
             this(
                     outcome,

@@ -6,7 +6,7 @@ import java.util.stream.Collectors;
 
 /**
  * What a member is asked before a run: to start a script and complete an experiment with the script's first answer, or to compare a training with
- * its own. The other components may be null. Earlier releases read the {@link #text}, too.
+ * its own. The other components may be null.
  *
  * @param worker whose script starts
  * @param ifServed the experiment for a script without a training loop

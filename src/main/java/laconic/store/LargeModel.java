@@ -87,12 +87,6 @@ public final class LargeModel {
         return Optional.ofNullable(OPEN.get(manifest.id())).map(WeakReference::get);
     }
 
-    /** The bytes of a small or a large model's one file, which has less than 2 GB. */
-    public static byte[] toBytes(Chunks content) {
-        List<Chunks.Chunk> all = content.all();
-        return new Chunks(of(content).isPresent() ? all.subList(1, all.size()) : all).toBytes();
-    }
-
     /** While anyone has these chunks, this model stays open. */
     Chunks chunks() {
         List<Chunks.Chunk> all = new ArrayList<>();

@@ -303,8 +303,6 @@ def usual_size() -> int:
 def keep_store_private(torch: Any) -> None:
     """Makes `init_process_group` meet in the leader's file. Its TCPStore would listen on all interfaces, whatever
     MASTER_ADDR says.
-
-    A file works with every version of torch. A loopback socket would need `master_listen_fd`, which torch 2.0 lacks.
     """
     path = os.environ.pop("LACONIC_STORE", None)
     if path is None or not torch.distributed.is_available():

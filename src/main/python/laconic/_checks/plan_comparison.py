@@ -150,9 +150,7 @@ class PlanComparison:
             self._warn_of_settings(plan, reference)
 
     def _others(self, plan: Plan, wait: bool) -> list[Plan]:
-        """A machine of an earlier release publishes fewer fields."""
-        found = self._peers.of_others("plan", plan, wait)
-        return [cast(Plan, {"is_first": False, "outputs": [], "accepted": [], **each}) for each in found]
+        return cast(list[Plan], self._peers.of_others("plan", plan, wait))
 
     def _accept(self, plan: Plan) -> None:
         """Looks again, because a worker that did not see this one may have been accepted meanwhile."""

@@ -35,7 +35,7 @@ OWN = "set problem.split = own if each worker has data of its own"
 Verdict = dict[str, Any]
 """`signatures` of all workers' loaders, whether each has its `own` batches, the `longest` of these, and sample `rows`.
 
-`repeats` is that of `Shard`. `of_group` is a signature that groups of any size have. Earlier releases write neither.
+`repeats` is that of `Shard`. `of_group` is a signature that groups of any size have. Older states lack both.
 """
 
 Facts = dict[str, Any]

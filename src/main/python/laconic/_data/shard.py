@@ -122,8 +122,7 @@ class Shard:
         self.repeats: int | None = 1
         """How often in a row the loader gives each batch. All repeats of a batch go to one worker.
 
-        None in a run that an earlier release began or takes part in. Such a release takes single batches, and always
-        pads.
+        None in a run that an earlier release began. Such a release takes single batches, and always pads.
         """
 
     def count(self) -> int | None:

@@ -31,7 +31,7 @@ The wrapper of `torch.compile` is then the root unit.
 
 
 def _class(module: str, name: str) -> Any:
-    """A class for `isinstance`, without an import, which is slow, and fails in an old PyTorch."""
+    """A class for `isinstance`, without an import, which is slow."""
     return getattr(sys.modules.get(module), name, ())
 
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import os
-from contextlib import AbstractContextManager, nullcontext, suppress
+from contextlib import AbstractContextManager, nullcontext
 from importlib import import_module
 from typing import Any, BinaryIO
 
@@ -50,10 +50,7 @@ class _Sink:
 
 
 def _without_zip_checksums() -> AbstractContextManager[Any]:
-    """`torch.load` never reads them. PyTorch before 2.7 always computes them."""
-    with suppress(ImportError):
-        patch: AbstractContextManager[Any] = import_module("torch.utils.serialization.config").patch(
-            "save.compute_crc32", False
-        )
-        return patch
-    return nullcontext()
+    """`torch.load` never reads them."""
+    config: Any = import_module("torch.utils.serialization.config")
+    patch: AbstractContextManager[Any] = config.patch("save.compute_crc32", False)
+    return patch

@@ -318,7 +318,7 @@ function draw() {
 }
 
 function drawRun() {
-  // A server of an earlier release sends no names and no vacant places. A server that keeps its run to itself sends null.
+  // A member without a run has none of these fields. A server that keeps its run to itself sends null.
   const { node } = state.all, run = { names: [], vacant: [], logged: {}, ...(state.job ? state.job.run : state.all.run) };
   const self = state.all.members.find(member => member.self);
   byId('member').textContent = `Laconic ${node.role}${self ? ` · ${memberName(self, run)}` : ''} · version ${node.version} · up ${duration(node.uptime)}`;

@@ -16,8 +16,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that the float64 parameters of a training loop keep their precision: two workers descend to a known minimum. */
 @Tag("long")
@@ -96,14 +94,10 @@ class Float64RunTest {
         assertThat(python.exitValue()).as(Files.readString(said)).isZero();
     }
 
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "local={ steps = 4, delay = 2 }; range=8; evaluate.send-model=true",
-                "local.steps=4; method={ type = d-psgd, step = 1 }; topology.type=complete"
-            })
+    @Test
     @Tag("slow")
-    void aModelThatTheHubSendsIsExact(String keys) throws Exception {
+    void aModelThatTheHubSendsIsExact() throws Exception {
+        String keys = "local.steps=4; method={ type = d-psgd, step = 1 }; topology.type=complete";
         assertThat(train(FLOAT64 + "; " + keys, "run").err()).doesNotContain("float32");
 
         assertExact();

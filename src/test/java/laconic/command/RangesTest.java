@@ -198,8 +198,7 @@ class RangesTest {
             delimiter = '|',
             value = {
                 "method={ type = marina, step = 0.1, up { type = rand-k, ratio = 0.5 } } | range = 5 contradicts method.type = marina",
-                "method={ type = ef21, step = 0.1, up { type = top-k, k = 2 } } | counts coordinates of the whole vector, which ranges do not have; take ratio",
-                "evaluate.send-model=true | is for problem.type = process"
+                "method={ type = ef21, step = 0.1, up { type = top-k, k = 2 } } | counts coordinates of the whole vector, which ranges do not have; take ratio"
             })
     void refuseWhatNeedsTheWholeVector(String override, String sentence) {
         assertThatThrownBy(() -> trial(List.of(override, "range=5")))

@@ -4,10 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.Map;
-import laconic.actor.protocol.Control;
 import laconic.compress.coding.DecodeException;
 import laconic.compress.coding.Records;
-import laconic.node.DismissalCause;
 import laconic.node.Report;
 import laconic.node.Report.Finished.Cause;
 import laconic.node.event.RunEvent;
@@ -66,32 +64,13 @@ class StoredTextTest {
     }
 
     @Test
-    void theCauseOfAnEndOrARejectionSurvivesAsItsSentence() {
+    void theCauseOfAnEndSurvivesAsItsSentence() {
         Report.Finished end = new Report.Finished(Report.Outcome.STOPPED, "rounds", Cause.OTHER);
-        String refusal = "a declined: run 1a2b has gone on; --new on the first machine begins another run";
-        String served = "local is missing: a run chooses its settings only for a script's training loop";
 
         for (Report.Finished each :
                 List.of(end, end.failedAfterTraining("worker 0: it has left: x"), end.endedEarly("y"))) {
             assertThat(StoredText.cause(each.reason())).isEqualTo(each.cause());
         }
-        assertThat(new Control.Rejected(2, refusal, false).exception().runCause())
-                .isEqualTo(Cause.FORMER_FIRST);
-        assertThat(new Control.Resolved(false, served).exception("a").runCause())
-                .isEqualTo(Cause.NEEDS_LOOP);
         assertThat(StoredText.cause("interrupted")).isEqualTo(Cause.INTERRUPTED);
-    }
-
-    @Test
-    void theSentenceOfADismissalSaysItsCause() {
-        String stop = "the first machine was stopped, and the run with it";
-
-        assertThat(StoredText.dismissal(3, stop + "; on that machine the checkpoint of step 668 is written; go on"))
-                .isEqualTo(DismissalCause.STOPPED);
-        assertThat(StoredText.dismissal(3, stop)).isEqualTo(DismissalCause.INTERRUPTED);
-        assertThat(StoredText.dismissal(0, "the run has ended")).isEqualTo(DismissalCause.FINISHED);
-        assertThat(StoredText.dismissal(1, "the run has ended with exit code 1: x"))
-                .isEqualTo(DismissalCause.FAILED);
-        assertThat(StoredText.dismissal(2, "the script has a mistake")).isEqualTo(DismissalCause.OTHER);
     }
 }

@@ -84,7 +84,7 @@ class CurveTest {
     }
 
     private static Message loss(long round, double loss) {
-        return new Message.EvaluationResult(round, new Evaluator.Evaluation(loss, 0, Double.NaN), new byte[0]);
+        return new Message.EvaluationResult(round, new Evaluator.Evaluation(loss, 0, Double.NaN));
     }
 
     /** A hub whose rounds take a second each, and whose worker evaluates. */

@@ -27,8 +27,7 @@ final class LateEvaluators {
                         ? null
                         : new Message.EvaluationResult(
                                 request.round(),
-                                new Evaluator.Evaluation(loss.applyAsDouble(wide), Double.NaN, Double.NaN),
-                                new byte[0]);
+                                new Evaluator.Evaluation(loss.applyAsDouble(wide), Double.NaN, Double.NaN));
             }
 
             @Override

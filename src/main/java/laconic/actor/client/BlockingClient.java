@@ -18,6 +18,7 @@ import laconic.actor.protocol.Commands;
 import laconic.actor.protocol.ContactActor;
 import laconic.actor.protocol.Control;
 import laconic.network.ClusterException;
+import laconic.network.Release;
 import laconic.process.Timeouts;
 
 /** A cluster client that sends requests to members, and blocks the calling thread until their replies arrive. */
@@ -139,7 +140,7 @@ final class BlockingClient implements AutoCloseable {
      * @param select selects the wanted members from a reply
      * @param atMost how long to wait for one
      * @param missingMessage the error message if none appears
-     * @throws ClusterException if none appears in time, or no member replies
+     * @throws ClusterException if none appears in time, if no member replies, or if the cluster has another release
      */
     <T> List<T> find(Function<Control.Found, List<T>> select, Duration atMost, String missingMessage)
             throws ClusterException, InterruptedException {
@@ -157,6 +158,9 @@ final class BlockingClient implements AutoCloseable {
             contacts.forEach(contact -> contact.tell(question));
             for (long again = now + RETRY_EVERY.toNanos(); now < again; now = System.nanoTime()) {
                 Reply reply = next(found, Duration.ofNanos(again - now));
+                if (reply != null && ((Control.Found) reply.answer).release() != Release.NUMBER) {
+                    throw new ClusterException(ClusterException.BAD_INPUT, "the cluster " + Release.OTHER, false);
+                }
                 if (reply != null && !select.apply((Control.Found) reply.answer).isEmpty()) {
                     return select.apply((Control.Found) reply.answer);
                 }

@@ -24,9 +24,9 @@ import laconic.actor.wire.TransportMessage;
 import laconic.compress.coding.Chunks;
 import laconic.compress.coding.DecodeException;
 import laconic.network.ClusterException;
+import laconic.network.Release;
 import laconic.network.frame.CompositeBuffer;
 import laconic.network.frame.FrameCodec;
-import laconic.network.frame.FrameVersions;
 import laconic.network.frame.Segments;
 import laconic.network.routing.Endpoint;
 import laconic.network.routing.ServerEndpoint;
@@ -125,7 +125,7 @@ public final class ClusterSubmission implements AutoCloseable {
                 hostPort,
                 client,
                 false,
-                self -> new Control.Submit(experiment, members, tied, FrameVersions.OURS, self, first),
+                self -> new Control.Submit(experiment, members, tied, Release.NUMBER, self, first),
                 notices);
     }
 
@@ -177,8 +177,7 @@ public final class ClusterSubmission implements AutoCloseable {
     public static ClusterSubmission resume(
             String hostPort, Client client, long session, long round, Consumer<String> notices)
             throws ClusterException, InterruptedException {
-        return begin(
-                hostPort, client, true, self -> new Control.Resume(session, round, FrameVersions.OURS, self), notices);
+        return begin(hostPort, client, true, self -> new Control.Resume(session, round, Release.NUMBER, self), notices);
     }
 
     private static ClusterSubmission begin(
@@ -306,7 +305,6 @@ public final class ClusterSubmission implements AutoCloseable {
      */
     public void follow(Consumer<Report> reports) throws ClusterException, InterruptedException {
         FrameCodec codec = new FrameCodec(started.session(), 0);
-        codec.speak(started.wire());
         Reassembler reassembler = new Reassembler();
         boolean finished = false;
         while (!finished) {

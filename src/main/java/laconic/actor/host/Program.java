@@ -5,7 +5,6 @@ import java.nio.file.Path;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.SortedMap;
@@ -171,26 +170,20 @@ public record Program(
         void onAnswer(String machine, String answer);
     }
 
-    /** A key of the contract. Releases up to 467f363 lack it, and so do their stored runs. */
+    /** A key of the contract. The stored runs of releases up to 467f363 lack it. */
     public static final String EXTENSIONS = "the extensions' code";
 
-    /** A key of a training loop's contract. It binds the members, but not the run's next server. */
+    /** A key that only a training loop's contract has. Its value is not compared, because a later release may continue the run. */
     public static final String RELEASE = "the release";
 
-    public static final String OTHER_RELEASE =
-            "all machines of a training loop's run need the same release: stop, upgrade, and type the same command";
-
-    public boolean hasOtherRelease(Map<String, String> servers) {
-        return !Objects.equals(servers.get(RELEASE), contract.get(RELEASE));
-    }
+    /** The cause of an exception with which {@link Assembler#assemble} refuses a server, because the run has gone on under another one. */
+    public static final class FormerFirst extends Exception {}
 
     /** Describes the first difference between this contract and the server's; null if they agree. */
     public String difference(Map<String, String> servers) {
-        if (hasOtherRelease(servers)) {
-            return OTHER_RELEASE;
-        }
         TreeSet<String> names = new TreeSet<>(servers.keySet());
         contract.keySet().stream().filter(name -> !name.equals(EXTENSIONS)).forEach(names::add);
+        names.remove(RELEASE);
         for (String name : names) {
             String there = servers.getOrDefault(name, "missing");
             String here = contract.getOrDefault(name, "missing");

@@ -28,7 +28,6 @@ import laconic.actor.web.RunsPages;
 import laconic.actor.web.Scrapes;
 import laconic.actor.web.WebServer;
 import laconic.actor.wire.ActorSystems;
-import laconic.actor.wire.ReleaseChecker;
 import laconic.network.ClusterException;
 import laconic.network.tls.LoggingTrust;
 import laconic.network.tls.TlsCredentials;
@@ -378,8 +377,7 @@ public final class ClusterMember {
         } else if (reason instanceof CoordinatedShutdown.IncompatibleConfigurationDetectedReason$) {
             fail(
                     ClusterException.BAD_INPUT,
-                    "the cluster does not take it. Its members have another setting, which their log names, or they are "
-                            + ReleaseChecker.TOO_OLD);
+                    "the cluster runs another release of Laconic, or has other Akka settings: use the same on all machines");
         } else {
             fail(ClusterException.NOT_FINISHED, "Akka ended for " + reason);
         }

@@ -40,10 +40,8 @@ import laconic.actor.rules.Seating;
 import laconic.actor.web.LivePage;
 import laconic.actor.wire.AkkaSettings;
 import laconic.network.ClusterException;
-import laconic.network.frame.FrameCodec;
-import laconic.network.frame.FrameVersions;
 import laconic.network.frame.NodeKeys;
-import laconic.network.routing.MemberNames;
+import laconic.node.Report.Finished.Cause;
 import laconic.node.event.Count;
 import laconic.process.Work;
 import laconic.report.metrics.LiveRun;
@@ -75,14 +73,12 @@ final class DeploymentActor extends AbstractBehavior<Commands.Deployment>
      * The run to deploy.
      *
      * @param hub behaviour of the hub's actor
-     * @param codec the hub's codec, which is set to the newest wire version that all members support
      * @param live the run's state for the live page
      * @param actor the {@link RunActor}, which is notified of progress
      */
     record Plan(
             PersistentRun run,
             Behavior<Commands.Node> hub,
-            FrameCodec codec,
             NodeKeys keys,
             RunActor.Host host,
             LiveRun live,
@@ -104,7 +100,6 @@ final class DeploymentActor extends AbstractBehavior<Commands.Deployment>
     private final Placement<ActorRef<Commands.Member>, ActorRef<Commands.Node>> placement;
     private final Map<String, Members> members = new HashMap<>();
     private final Set<Address> leavers = new HashSet<>();
-    private final Set<ActorRef<Commands.Member>> ofOtherRelease = new HashSet<>();
     private final boolean sharesPage;
     private final boolean givesUp;
     private final MemberWait resumeWait;
@@ -145,7 +140,6 @@ final class DeploymentActor extends AbstractBehavior<Commands.Deployment>
                 run.resumes(),
                 remaining.orElse(known == 0 && givesUp ? run.head.membersMin() : known),
                 run.hub().lost(),
-                server.wires(),
                 server.membersTimeout(),
                 server.assembler().membersMax());
         placement = new Placement<>(terms, order(this::firstMembers), Addresses::name, this, System.nanoTime());
@@ -201,16 +195,16 @@ final class DeploymentActor extends AbstractBehavior<Commands.Deployment>
                 .onMessage(
                         Control.Hosted.class,
                         it -> areAt(it.member(), it.nodes()),
-                        it -> place(() -> placement.hosted(it.member(), it.process(), it.nodes(), it.wires())))
+                        it -> place(() -> placement.hosted(it.member(), it.process(), it.nodes())))
                 .onMessage(Control.Held.class, it -> areAt(it.member(), it.nodes()), it -> place(() -> onHeld(it)))
                 .onMessage(Control.Begun.class, it -> place(() -> placement.begun(it.member(), it.table())))
                 .onMessage(
                         Control.Declined.class,
-                        it -> place(() -> placement.declined(it.member(), it.process(), it.reason())))
+                        it -> place(() -> placement.declined(it.member(), it.process(), it.reason(), it.cause())))
                 .onMessage(Control.Released.class, it -> place(() -> placement.released(it.member(), it.process())))
                 .onMessage(Control.Broken.class, it -> {
                     broken = true;
-                    end(ClusterException.NOT_FINISHED, "node " + it.node() + " failed: " + it.reason());
+                    end(ClusterException.NOT_FINISHED, "node " + it.node() + " failed: " + it.reason(), Cause.OTHER);
                     return Behaviors.stopped();
                 })
                 .onMessage(Leaving.class, it -> {
@@ -227,7 +221,7 @@ final class DeploymentActor extends AbstractBehavior<Commands.Deployment>
         if (held.hasFolder()) {
             placement.prefer(held.member());
         }
-        placement.held(held.member(), held.process(), held.nodes(), held.wires());
+        placement.held(held.member(), held.process(), held.nodes());
     }
 
     /** Applies an event to the placement. Stops this actor if the placement has ended the run. */
@@ -239,27 +233,9 @@ final class DeploymentActor extends AbstractBehavior<Commands.Deployment>
         return ended ? Behaviors.stopped() : this;
     }
 
-    /** Passes members to the placement. Members claimed by another run, or of the wrong release, count as unreachable. */
+    /** Passes members to the placement. Members claimed by another run count as unreachable. */
     private void offer(Members of) {
-        Set<ActorRef<Commands.Member>> usable = new HashSet<>(server.claims().free(run.session(), of.up));
-        usable.removeIf(member -> program.contract().containsKey(Program.RELEASE) && refusesRelease(member));
-        placement.members(of.kind, of.all, usable);
-    }
-
-    /** A permanent cluster keeps a member of another release, and the run waits for its upgrade. */
-    private boolean refusesRelease(ActorRef<Commands.Member> member) {
-        Cluster cluster = Cluster.get(getContext().getSystem());
-        boolean isOther = cluster.state()
-                .members()
-                .exists(each -> each.address().equals(member.path().address())
-                        && !each.appVersion().equals(cluster.selfMember().appVersion()));
-        if (isOther && ofOtherRelease.add(member)) {
-            notice(MemberNames.readable(Addresses.name(member)) + " is left out, because " + Program.OTHER_RELEASE);
-        }
-        if (isOther && givesUp) {
-            refuse(member, Program.OTHER_RELEASE);
-        }
-        return isOther;
+        placement.members(of.kind, of.all, new HashSet<>(server.claims().free(run.session(), of.up)));
     }
 
     private Behavior<Commands.Deployment> onEvent(Event event) {
@@ -274,7 +250,7 @@ final class DeploymentActor extends AbstractBehavior<Commands.Deployment>
         } else if (givesUp && run.resumes() && placement.missingMembers() != null) {
             String reason = resumeWait.update(placement.missingMembers(), System.nanoTime(), ZonedDateTime.now());
             if (reason != null) {
-                end(ClusterException.NOT_FINISHED, reason);
+                end(ClusterException.NOT_FINISHED, reason, Cause.OTHER);
             }
         }
         return place(() -> {
@@ -340,13 +316,10 @@ final class DeploymentActor extends AbstractBehavior<Commands.Deployment>
                 host.returning(),
                 run.holdsNodes(),
                 program.contract(),
-                placement.wires(),
                 self);
     }
 
     private Control.Begin request(ActorRef<Commands.Member> member, Placement.Begin begin) {
-        int wire = placement.wires().newest();
-        boolean paired = wire >= FrameVersions.PAIRED;
         Map<ActorRef<Commands.Member>, List<Integer>> blocks =
                 placement.tasks().stream().collect(Collectors.toMap(Roster.Task::member, Roster.Task::slots));
         List<Integer> own = blocks.get(member);
@@ -354,11 +327,8 @@ final class DeploymentActor extends AbstractBehavior<Commands.Deployment>
                 run.session(),
                 begin.process(),
                 begin.table(),
-                wire,
-                paired ? keys(own) : List.of(),
-                paired && program.peerToPeer()
-                        ? plan.keys().pairs(own, List.copyOf(blocks.values()), program.n())
-                        : List.of(),
+                keys(own),
+                program.peerToPeer() ? plan.keys().pairs(own, List.copyOf(blocks.values()), program.n()) : List.of(),
                 known(),
                 self);
     }
@@ -398,7 +368,6 @@ final class DeploymentActor extends AbstractBehavior<Commands.Deployment>
 
     @Override
     public void connect(Map<Integer, ActorRef<Commands.Node>> nodes) {
-        plan.codec().speak(placement.wires().newest());
         hub.tell(new NodeActor.Connect(Map.copyOf(nodes)));
     }
 
@@ -428,10 +397,10 @@ final class DeploymentActor extends AbstractBehavior<Commands.Deployment>
     }
 
     @Override
-    public void end(int exitCode, String reason) {
+    public void end(int exitCode, String reason, Cause cause) {
         ended = true;
         over |= !begun && !run.resumes();
-        plan.actor().tell(new RunActor.Ended(exitCode, reason));
+        plan.actor().tell(new RunActor.Ended(exitCode, reason, cause));
     }
 
     private void sendStatus() {

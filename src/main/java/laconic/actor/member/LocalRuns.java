@@ -24,8 +24,8 @@ import laconic.actor.protocol.Run;
 import laconic.actor.web.RunsPages;
 import laconic.compress.coding.Chunks;
 import laconic.network.ClusterException;
+import laconic.network.Release;
 import laconic.network.frame.FrameCodec;
-import laconic.network.frame.FrameVersions;
 import laconic.node.Report;
 import laconic.process.Timeouts;
 import laconic.store.CheckpointException;
@@ -71,7 +71,7 @@ record LocalRuns(Supplier<Membership> membership, Program.Assembler assembler, P
         String resolved = assembler.resolve(experiment);
         Control.checkLength(resolved);
         Commands.Submit answer =
-                ask(client -> new Control.Submit(resolved, members, false, FrameVersions.OURS, client, ""));
+                ask(client -> new Control.Submit(resolved, members, false, Release.NUMBER, client, ""));
         if (answer instanceof Control.Rejected rejected) {
             throw rejected.exception();
         }

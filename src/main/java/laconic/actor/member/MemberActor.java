@@ -38,10 +38,9 @@ import laconic.actor.web.LivePage;
 import laconic.actor.wire.AkkaSettings;
 import laconic.actor.wire.TrafficMeter;
 import laconic.actor.wire.Transports;
-import laconic.network.ClusterException;
 import laconic.network.frame.FrameCodec;
-import laconic.network.frame.FrameVersions;
 import laconic.node.Node;
+import laconic.node.Report.Finished.Cause;
 import laconic.report.metrics.NodeMetrics;
 import laconic.report.metrics.Traffic;
 import laconic.store.WorkerFolders;
@@ -53,11 +52,11 @@ final class MemberActor extends AbstractBehavior<Commands.Member>
         implements Hosting.Effects<ActorRef<Commands.Deployment>, MemberActor.Hosted> {
 
     /** The created nodes, or the reason why they could not be created. */
-    private record Prepared(Control.Host host, Program program, Map<Integer, Made> nodes, String reason)
+    private record Prepared(Control.Host host, Program program, Map<Integer, Made> nodes, String reason, Cause cause)
             implements Commands.Member {
 
         static Prepared declined(Control.Host host, String reason) {
-            return new Prepared(host, null, Map.of(), reason);
+            return new Prepared(host, null, Map.of(), reason, Cause.OTHER);
         }
     }
 
@@ -82,7 +81,6 @@ final class MemberActor extends AbstractBehavior<Commands.Member>
         private final Program program;
         private final FrameCodec codec;
         private final Map<Integer, ActorRef<Commands.Node>> nodes;
-        private int wire;
         private boolean hasNewRelay;
 
         private Hosted(Prepared prepared, FrameCodec codec, Map<Integer, ActorRef<Commands.Node>> nodes) {
@@ -91,12 +89,6 @@ final class MemberActor extends AbstractBehavior<Commands.Member>
             program = prepared.program;
             this.codec = codec;
             this.nodes = nodes;
-        }
-
-        /** Akka does not prove who has sent a message. Only the server knows the nodes' keys. */
-        private boolean accepts(Control.Begin begin, FrameVersions wires) {
-            return (wire == 0 ? wires : wires.after(wire)).has(begin.wire())
-                    && (begin.wire() < FrameVersions.PAIRED || begin.keys().equals(keys));
         }
 
         private Set<Integer> slots() {
@@ -113,7 +105,6 @@ final class MemberActor extends AbstractBehavior<Commands.Member>
     private final Program.Assembler assembler;
     private final NodeMetrics metrics;
     private final LivePage page;
-    private final FrameVersions wires;
     private final Duration serverTimeout;
     private final WorkerFolders folders;
     private final Hosting<ActorRef<Commands.Deployment>, Hosted> hosting;
@@ -126,29 +117,26 @@ final class MemberActor extends AbstractBehavior<Commands.Member>
             Program.Assembler assembler,
             NodeMetrics metrics,
             LivePage page,
-            FrameVersions wires,
             MemberConfig.Recovery recovery) {
         super(context);
         this.assembler = assembler;
         this.metrics = metrics;
         this.page = page;
-        this.wires = wires;
         serverTimeout = recovery.serverTimeout();
         folders = recovery.workers();
         hosting = new Hosting<>(!serverTimeout.isZero(), this);
     }
 
-    /** Registers with the receptionist under {@code key}. {@code wires} are the wire versions that this member supports. */
+    /** Registers with the receptionist under {@code key}. */
     static Behavior<Commands.Member> create(
             ServiceKey<Commands.Member> key,
             Program.Assembler assembler,
             NodeMetrics metrics,
             LivePage page,
-            FrameVersions wires,
             MemberConfig.Recovery recovery) {
         return Behaviors.setup(context -> {
             context.getSystem().receptionist().tell(Receptionist.register(key, context.getSelf()));
-            return new MemberActor(context, assembler, metrics, page, wires, recovery);
+            return new MemberActor(context, assembler, metrics, page, recovery);
         });
     }
 
@@ -225,21 +213,15 @@ final class MemberActor extends AbstractBehavior<Commands.Member>
         Hosted held = hosting.recall(recall.session(), recall.stage());
         if (held == null) {
             boolean hasFolder = WorkerFolders.hasTraining(folders.path(recall.session()));
-            recall.stage().tell(new Control.Held(self, -1, Map.of(), wires, hasFolder));
+            recall.stage().tell(new Control.Held(self, -1, Map.of(), hasFolder));
         } else {
             held.hasNewRelay = !assembler.isPermanent();
-            FrameVersions supported = held.wire == 0 ? wires : wires.after(held.wire);
-            recall.stage().tell(new Control.Held(self, held.process, held.nodes, supported, false));
+            recall.stage().tell(new Control.Held(self, held.process, held.nodes, false));
             LOG.info("the server is back, and continues with {}", Roster.workers(held.slots()));
         }
     }
 
     private void prepare(Control.Host host) {
-        if (wires.and(host.wires()).none()) {
-            String reason = "wire versions differ: " + wires + " here, " + host.wires() + " at the server";
-            declined(host.stage(), host.process(), reason);
-            return;
-        }
         hosting.host(
                 host.session(),
                 host.process(),
@@ -293,13 +275,10 @@ final class MemberActor extends AbstractBehavior<Commands.Member>
         try {
             program = assembler.assemble(host.experiment(), host.slots(), folders, host.session());
         } catch (Exception e) {
-            return Prepared.declined(host, e.getMessage() == null ? e.toString() : e.getMessage());
+            Cause cause = e.getCause() instanceof Program.FormerFirst ? Cause.FORMER_FIRST : Cause.OTHER;
+            return new Prepared(host, null, Map.of(), e.getMessage() == null ? e.toString() : e.getMessage(), cause);
         }
         String difference = program.difference(host.contract());
-        boolean isOfJoin = getContext().getSystem().settings().config().hasPath(AkkaSettings.ONE_RUN);
-        if (isOfJoin && program.hasOtherRelease(host.contract())) { // An earlier server would let this member idle.
-            self.tell(new Control.Dismiss(ClusterException.BAD_INPUT, difference));
-        }
         if (difference != null) {
             program.factory().close();
             return Prepared.declined(host, difference);
@@ -320,14 +299,14 @@ final class MemberActor extends AbstractBehavior<Commands.Member>
                     "this machine has found no checkpoint of the run in {}, so it asks the others for the model",
                     folder);
         }
-        return new Prepared(host, program, nodes, null);
+        return new Prepared(host, program, nodes, null, Cause.OTHER);
     }
 
     private void host(Prepared prepared) {
         Control.Host host = prepared.host;
         if (prepared.reason != null) {
             LOG.warn("this machine cannot run {}: {}", Roster.workers(host.slots()), prepared.reason);
-            hosting.onCreationFailed(host.session(), host.process(), prepared.reason);
+            hosting.onCreationFailed(host.session(), host.process(), prepared.reason, prepared.cause);
             return;
         }
         int hub = prepared.program.n();
@@ -360,15 +339,15 @@ final class MemberActor extends AbstractBehavior<Commands.Member>
 
     private void begin(Control.Begin begin) {
         Hosted hosted = hosting.nodes().get(begin.session());
-        if (hosted != null && hosted.process == begin.process() && !hosted.accepts(begin, wires)) {
-            LOG.warn("ignored a table of nodes: it lacks their keys, or has wire version {}", begin.wire());
+        // Akka does not prove who has sent a message. Only the server knows the nodes' keys.
+        if (hosted != null && hosted.process == begin.process() && !hosted.keys.equals(begin.keys())) {
+            LOG.warn("ignored a table of nodes: it lacks their keys");
             return;
         }
         hosting.begin(begin.session(), begin.process(), begin.table(), begin.stage(), running -> {
             Map<Integer, ActorRef<Commands.Node>> all = new HashMap<>(begin.nodes());
             all.putAll(running.nodes);
-            running.wire = begin.wire();
-            running.codec.speak(begin.wire(), begin.pairs());
+            running.codec.setPairKeys(begin.pairs());
             for (ActorRef<Commands.Node> node : running.nodes.values()) {
                 node.tell(new NodeActor.Connect(all));
                 node.tell(new NodeActor.Begin());
@@ -391,12 +370,12 @@ final class MemberActor extends AbstractBehavior<Commands.Member>
 
     @Override
     public void hosted(ActorRef<Commands.Deployment> deployment, long process, Hosted hosted) {
-        deployment.tell(new Control.Hosted(self, process, hosted.nodes, wires));
+        deployment.tell(new Control.Hosted(self, process, hosted.nodes));
     }
 
     @Override
-    public void declined(ActorRef<Commands.Deployment> deployment, long process, String reason) {
-        deployment.tell(new Control.Declined(self, process, reason));
+    public void declined(ActorRef<Commands.Deployment> deployment, long process, String reason, Cause cause) {
+        deployment.tell(new Control.Declined(self, process, reason, cause));
     }
 
     @Override

@@ -43,7 +43,7 @@ import scala.concurrent.duration.FiniteDuration;
  * members, or remove all of them after losses in quick succession. They protect cluster singletons, which Laconic does not have: a run
  * belongs to the server that has its directory.
  */
-public class MemberRemoval extends DowningProvider {
+public final class MemberRemoval extends DowningProvider {
 
     /** Key of the time for which a member may be unreachable before it is removed. */
     static final String TIMEOUT = "laconic.removal.patience";

@@ -45,7 +45,6 @@ import laconic.actor.wire.AkkaSettings;
 import laconic.actor.wire.DirectPort;
 import laconic.actor.wire.Remoting;
 import laconic.network.ClusterException;
-import laconic.network.frame.FrameVersions;
 import laconic.network.routing.ServerEndpoint;
 import laconic.network.routing.WorkerEndpoint;
 import laconic.process.Timeouts;
@@ -191,8 +190,6 @@ final class Membership {
             });
             events.tell(new EventStream.Subscribe<>(Control.Dismiss.class, context.spawn(dismissed, "dismissed")));
             ActorRef<Commands.Contact> contact = context.spawn(Behaviors.setup(ContactActor::new), ContactActor.NAME);
-            FrameVersions wires =
-                    AkkaSettings.versions(context.getSystem().settings().config());
             Path states = config.recovery().states();
             int formerHosts = KnownMembers.hosts(states, false); // before this server rewrites the file
             if (remembers()) {
@@ -229,19 +226,18 @@ final class Membership {
                                     page,
                                     new MemberReservations<>(),
                                     config.membersTimeout(),
-                                    wires,
                                     states,
                                     formerHosts)),
                             "server");
-                case WORKER -> context.spawn(member(Services.WORKERS, wires), "worker");
-                case PEER -> context.spawn(member(Services.PEERS, wires), "peer");
+                case WORKER -> context.spawn(member(Services.WORKERS), "worker");
+                case PEER -> context.spawn(member(Services.PEERS), "peer");
             }
             return Behaviors.empty();
         });
     }
 
-    private Behavior<Commands.Member> member(ServiceKey<Commands.Member> key, FrameVersions wires) {
-        return MemberActor.create(key, assembler, metrics, page, wires, config.recovery());
+    private Behavior<Commands.Member> member(ServiceKey<Commands.Member> key) {
+        return MemberActor.create(key, assembler, metrics, page, config.recovery());
     }
 
     /** Waits until this member has joined. Returns false after the time-out, or if the membership has ended. */

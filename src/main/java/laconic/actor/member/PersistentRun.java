@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAccumulator;
@@ -208,9 +207,7 @@ final class PersistentRun implements NodeActor.StateStore {
             throw new IOException(program.n() + " nodes; a cluster runs at most " + FrameCodec.NODES_MAX);
         }
         if (recovered != null) {
-            Map<String, String> begun = new TreeMap<>(head.contract());
-            begun.compute(Program.RELEASE, (key, former) -> program.contract().get(key));
-            String difference = program.difference(begun);
+            String difference = program.difference(head.contract());
             if (difference != null) {
                 throw new IOException("it cannot go on with the run, because " + difference + " that began it");
             }

@@ -67,7 +67,6 @@ final class ReportSubscribers {
             this.started = started;
             sender = new FrameSender(number, true, REPORTS_WAITING_MAX, client::tell);
             codec = new FrameCodec(started.session(), 0);
-            codec.speak(started.wire());
         }
 
         boolean deliver(Report report) {

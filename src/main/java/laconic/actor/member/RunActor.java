@@ -31,10 +31,10 @@ import laconic.actor.wire.TransportMessage;
 import laconic.actor.wire.Transports;
 import laconic.network.ClusterException;
 import laconic.network.frame.FrameCodec;
-import laconic.network.frame.FrameVersions;
 import laconic.network.frame.NodeKeys;
 import laconic.node.Durable;
 import laconic.node.Report;
+import laconic.node.Report.Finished.Cause;
 import laconic.node.event.RunEvent;
 import laconic.node.event.RunEvent.WentBack;
 import laconic.report.metrics.LiveRun;
@@ -61,7 +61,7 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
     }
 
     /** A client subscribes to the run, and retries if the reply is lost. {@code round} is that of its newest row; -1 for none. */
-    record Follow(ActorRef<Commands.Submit> client, long round, FrameVersions wires) implements Commands.Run {}
+    record Follow(ActorRef<Commands.Submit> client, long round) implements Commands.Run {}
 
     private record Gone(ActorRef<Commands.Submit> client) implements Commands.Run {}
 
@@ -75,7 +75,12 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
     record Notice(String text) implements Commands.Run {}
 
     /** The run cannot continue. */
-    record Ended(int exitCode, String reason) implements Commands.Run {}
+    record Ended(int exitCode, String reason, Cause cause) implements Commands.Run {
+
+        Ended(int exitCode, String reason) {
+            this(exitCode, reason, Cause.OTHER);
+        }
+    }
 
     /** The run has waited too long for members. Its nodes are still there. */
     record Stalled(String reason) implements Commands.Run {}
@@ -87,7 +92,6 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
      * @param page shows the run that started last
      * @param claims which members host nodes for which run
      * @param membersTimeout how long a run waits for members
-     * @param wires the wire versions that this server supports
      * @param states the state directory; null if runs are not stored
      * @param formerHosts how many members with workers the previous server knew
      */
@@ -98,7 +102,6 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
             LivePage page,
             MemberReservations<ActorRef<Commands.Member>> claims,
             Duration membersTimeout,
-            FrameVersions wires,
             Path states,
             int formerHosts) {}
 
@@ -206,15 +209,9 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
         if (subscribers.repeatReply(request.client)) {
             return this;
         }
-        FrameVersions wires = host.wires().and(request.wires);
-        if (wires.none()) {
-            String reason = "the server speaks wire versions " + host.wires() + ", this client " + request.wires;
-            request.client.tell(new Control.Rejected(ClusterException.BAD_INPUT, reason, false));
-            return this;
-        }
         long from = Math.min(request.round, run.settledRound());
-        Control.Started started = new Control.Started(
-                run.session(), wires.newest(), run.isPersistent(), from, run.head.experiment(), self);
+        Control.Started started =
+                new Control.Started(run.session(), run.isPersistent(), from, run.head.experiment(), self);
         request.client.tell(started);
         if (newest != null && !reported) {
             request.client.tell(new Control.Notice(newest.text));
@@ -286,7 +283,7 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
         try {
             run.make(host.assembler());
         } catch (Exception e) {
-            return reject(ClusterException.BAD_INPUT, "the server declined: " + messageOf(e));
+            return reject(new Ended(ClusterException.BAD_INPUT, "the server declined: " + messageOf(e)));
         }
         Program program = run.program();
         int hub = program.n();
@@ -301,7 +298,7 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
         try {
             run.forEachEarlier(watching);
         } catch (IOException e) {
-            return reject(ClusterException.BAD_INPUT, "the server declined: " + messageOf(e));
+            return reject(new Ended(ClusterException.BAD_INPUT, "the server declined: " + messageOf(e)));
         }
         if (run.resumes() && program.durability() == Durable.Mode.RELAXED && !program.peerToPeer()) {
             RunEvent back = new WentBack(WentBack.SERVER, run.settledRound(), WentBack.After.LOSS);
@@ -329,7 +326,7 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
                 },
                 null,
                 program.injectedFaults().of(hub, hub, run.term()));
-        var plan = new DeploymentActor.Plan(run, NodeActor.create(hosting), codec, keys, host, live, self);
+        var plan = new DeploymentActor.Plan(run, NodeActor.create(hosting), keys, host, live, self);
         deployment = getContext().spawn(DeploymentActor.create(plan), "deployment");
         getContext().watchWith(deployment, Event.CLEARED);
         return this;
@@ -438,9 +435,9 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
             return this;
         }
         if (!reported && (!run.resumes() || isOneRun() && ended.exitCode == ClusterException.BAD_INPUT)) {
-            return reject(ended.exitCode, ended.reason);
+            return reject(ended);
         }
-        Report.Finished failed = failed(ended.reason);
+        Report.Finished failed = new Report.Finished(Report.Outcome.FAILED, ended.reason, ended.cause);
         watching.accept(failed);
         return suspend(failed);
     }
@@ -464,11 +461,14 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
     }
 
     /** Sends the reason for the rejection to the subscribers. If a new run has none, the reason is stored for later requests. */
-    private Behavior<Commands.Run> reject(int exitCode, String reason) {
+    private Behavior<Commands.Run> reject(Ended ended) {
+        String reason = ended.reason;
         LOG.warn("run {} was refused: {}", name, reason);
         live.refused(reason);
         boolean never = !run.resumes();
-        subscribers.clients().forEach(client -> client.tell(new Control.Rejected(exitCode, reason, never)));
+        subscribers
+                .clients()
+                .forEach(client -> client.tell(new Control.Rejected(ended.exitCode, reason, never, ended.cause)));
         if (never && subscribers.clients().isEmpty()) {
             run.report(failed(reason));
             retention = PersistentRun.Retention.REPORTS;

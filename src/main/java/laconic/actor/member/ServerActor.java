@@ -30,6 +30,7 @@ import laconic.actor.protocol.Run;
 import laconic.actor.protocol.Services;
 import laconic.actor.wire.EndpointTransport;
 import laconic.network.ClusterException;
+import laconic.network.Release;
 import laconic.network.routing.ServerEndpoint;
 import laconic.network.tls.RateLimiter;
 import laconic.report.metrics.LiveRun;
@@ -106,6 +107,8 @@ final class ServerActor extends AbstractBehavior<Commands.Server> {
     @Override
     public Receive<Commands.Server> createReceive() {
         return newReceiveBuilder()
+                .onMessage(Control.Submit.class, it -> it.release() != Release.NUMBER, it -> refuseRelease(it.client()))
+                .onMessage(Control.Resume.class, it -> it.release() != Release.NUMBER, it -> refuseRelease(it.client()))
                 .onMessage(Control.Submit.class, it -> isForeign(it.client()), it -> refuse(it.client()))
                 .onMessage(Control.Resume.class, it -> isForeign(it.client()), it -> refuse(it.client()))
                 .onMessage(Control.ListRuns.class, it -> isForeign(it.client()), it -> this)
@@ -138,6 +141,11 @@ final class ServerActor extends AbstractBehavior<Commands.Server> {
         return this;
     }
 
+    private Behavior<Commands.Server> refuseRelease(ActorRef<Commands.Submit> client) {
+        client.tell(new Control.Rejected(ClusterException.BAD_INPUT, "the cluster " + Release.OTHER, false));
+        return this;
+    }
+
     /** A client retries until it gets a reply, so a repeated submission starts no second run. */
     private Behavior<Commands.Server> submit(Control.Submit submit) {
         Known known = runs.values().stream()
@@ -160,7 +168,7 @@ final class ServerActor extends AbstractBehavior<Commands.Server> {
                             .beginningAt(submit.first()));
             known.submitter = submit.client();
         }
-        known.run.tell(new RunActor.Follow(submit.client(), -1, submit.wires()));
+        known.run.tell(new RunActor.Follow(submit.client(), -1));
         return placing == null ? next() : this;
     }
 
@@ -184,7 +192,7 @@ final class ServerActor extends AbstractBehavior<Commands.Server> {
             known = enqueue(
                     resume.session(), since, () -> PersistentRun.open(resume.session(), host.states(), isLonger));
         }
-        known.run.tell(new RunActor.Follow(resume.client(), Math.max(-1, resume.round()), resume.wires()));
+        known.run.tell(new RunActor.Follow(resume.client(), Math.max(-1, resume.round())));
         return placing == null ? next() : this;
     }
 

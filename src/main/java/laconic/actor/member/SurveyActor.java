@@ -67,7 +67,7 @@ final class SurveyActor extends AbstractBehavior<SurveyActor.Command> {
 
     private Behavior<Command> onAnswered(Answered answered) {
         if (answered.answer != null) {
-            if (answered.answer.completed()) { // Earlier releases and members of laconic node decline.
+            if (answered.answer.completed()) { // Members of laconic node decline.
                 String member = Addresses.name(answered.member);
                 String name = names.apply(member);
                 survey.onAnswer(name.equals(member) ? "the machine at " + member : name, answered.answer.text());

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import laconic.network.Release;
 
 /** An actor on every cluster member that gives outside clients the list of servers and of members that host nodes. */
 public final class ContactActor extends AbstractBehavior<Commands.Contact> {
@@ -46,8 +47,7 @@ public final class ContactActor extends AbstractBehavior<Commands.Contact> {
 
     /** The error message for contacts that have not answered within this time. */
     public static String noAnswerMessage(List<ActorRef<Commands.Contact>> contacts, Duration time) {
-        return "no cluster answered at " + Addresses.name(contacts.get(0)) + " within " + time.toSeconds()
-                + " s; members of releases before 4b8f47a answer the laconic of their own release only";
+        return "no cluster answered at " + Addresses.name(contacts.get(0)) + " within " + time.toSeconds() + " s";
     }
 
     @Override
@@ -73,7 +73,7 @@ public final class ContactActor extends AbstractBehavior<Commands.Contact> {
     private Behavior<Commands.Contact> find(Control.Find find) {
         List<ActorRef<Commands.Member>> hosts =
                 Stream.concat(workers.stream(), peers.stream()).toList();
-        find.client().tell(new Control.Found(List.copyOf(servers), hosts));
+        find.client().tell(new Control.Found(List.copyOf(servers), hosts, Release.NUMBER));
         return this;
     }
 }

@@ -1,26 +1,21 @@
 package laconic.actor.protocol;
 
 import akka.actor.typed.ActorRef;
-import com.fasterxml.jackson.annotation.JsonCreator;
-import com.fasterxml.jackson.annotation.JsonProperty;
-import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
-import com.fasterxml.jackson.annotation.Nulls;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import laconic.actor.rules.Hosting;
 import laconic.actor.rules.Placement;
-import laconic.compat.StoredText;
 import laconic.network.ClusterException;
-import laconic.network.frame.FrameVersions;
+import laconic.network.Release;
 import laconic.node.DismissalCause;
+import laconic.node.Report.Finished.Cause;
 
 /**
  * The control messages that clients, servers and members of a cluster exchange to submit, place and end runs. They are sent as CBOR. The
  * list of types is closed: no other class is instantiated from received bytes. Components named {@code stage} are the run's deployment
- * actor; that name is part of the wire format.
+ * actor.
  *
  * <p>A client sends {@link Find} to any member and receives {@link Found}. It sends {@link Submit} or {@link Resume} to a server and
  * receives {@link Started} or {@link Rejected}. The server sends each member {@link Host} (reply: {@link Hosted} or {@link Declined}), then
@@ -73,8 +68,12 @@ public sealed interface Control {
     /** Client to any member: list the cluster's servers and hosting members. */
     record Find(ActorRef<Found> client) implements Control, Commands.Contact {}
 
-    /** Member to client: the reachable servers, and the {@code hosts}: members that host workers or peers. */
-    record Found(List<ActorRef<Commands.Server>> servers, List<ActorRef<Commands.Member>> hosts)
+    /**
+     * Member to client: the reachable servers, and the {@code hosts}: members that host workers or peers.
+     *
+     * @param release the member's {@link Release#NUMBER}. Clients of other releases read it, so {@link Find} and this message cannot change
+     */
+    record Found(List<ActorRef<Commands.Server>> servers, List<ActorRef<Commands.Member>> hosts, int release)
             implements Control, Commands.Submit, Commands.Known {}
 
     /**
@@ -83,16 +82,11 @@ public sealed interface Control {
      * @param experiment the resolved text
      * @param members how many members are to host nodes; 0 for all that are free, at least one
      * @param tied whether the run ends with the client
-     * @param wires the wire versions that the client supports
+     * @param release the client's {@link Release#NUMBER}
      * @param first the member that is to host worker 0, which evaluates a script's model; empty for any
      */
     record Submit(
-            String experiment,
-            int members,
-            boolean tied,
-            FrameVersions wires,
-            ActorRef<Commands.Submit> client,
-            @JsonSetter(nulls = Nulls.AS_EMPTY) String first)
+            String experiment, int members, boolean tied, int release, ActorRef<Commands.Submit> client, String first)
             implements Control, Commands.Server {}
 
     /**
@@ -101,10 +95,10 @@ public sealed interface Control {
      * @param session the run's number
      * @param round the newest round for which the client has a row; -1 for none, or {@link #LONGER}
      */
-    record Resume(long session, long round, FrameVersions wires, ActorRef<Commands.Submit> client)
+    record Resume(long session, long round, int release, ActorRef<Commands.Submit> client)
             implements Control, Commands.Server {
 
-        /** As -1, and a run that has ended goes on. An earlier release only sends the reports. */
+        /** As -1, and a run that has ended goes on. */
         public static final long LONGER = -2;
     }
 
@@ -120,19 +114,23 @@ public sealed interface Control {
     /**
      * Server to client: the run is accepted. Its reports follow as pieces of frames of this session.
      *
-     * @param wire the version of the frames to the client
      * @param kept whether the run is persistent: it continues without the client, and outlives the server
      * @param round the reports begin after this round; -1 for all reports
      * @param experiment the resolved text
      * @param run receives the client's flow-control credits; the client watches it
      */
-    record Started(long session, int wire, boolean kept, long round, String experiment, ActorRef<Commands.Run> run)
+    record Started(long session, boolean kept, long round, String experiment, ActorRef<Commands.Run> run)
             implements Control, Commands.Submit {}
 
     /** Server to client: the last message about this run. {@code over} is true if no run is left to resume. */
-    record Rejected(int exitCode, String reason, boolean over) implements Control, Commands.Submit {
+    record Rejected(int exitCode, String reason, boolean over, Cause cause) implements Control, Commands.Submit {
+
+        public Rejected(int exitCode, String reason, boolean over) {
+            this(exitCode, reason, over, Cause.OTHER);
+        }
+
         public ClusterException exception() {
-            return new ClusterException(exitCode, reason, over, StoredText.cause(reason));
+            return new ClusterException(exitCode, reason, over, cause);
         }
     }
 
@@ -147,7 +145,6 @@ public sealed interface Control {
      * @param returning whether the run has begun without these processes
      * @param kept whether the run is persistent, so that the slots wait for a lost server's successor
      * @param contract what the member's own contract must equal
-     * @param wires the wire versions that the run can use
      */
     record Host(
             long session,
@@ -158,7 +155,6 @@ public sealed interface Control {
             boolean returning,
             boolean kept,
             Map<String, String> contract,
-            FrameVersions wires,
             ActorRef<Commands.Deployment> stage)
             implements Control, Commands.Member {}
 
@@ -166,17 +162,12 @@ public sealed interface Control {
      * Member to server: the slots are hosted.
      *
      * @param process the requested process, as in {@link Declined}
-     * @param wires the wire versions that the member supports
      */
-    record Hosted(
-            ActorRef<Commands.Member> member,
-            long process,
-            Map<Integer, ActorRef<Commands.Node>> nodes,
-            FrameVersions wires)
+    record Hosted(ActorRef<Commands.Member> member, long process, Map<Integer, ActorRef<Commands.Node>> nodes)
             implements Control, Commands.Deployment {}
 
     /** Member to server: the slots cannot be hosted here. */
-    record Declined(ActorRef<Commands.Member> member, long process, String reason)
+    record Declined(ActorRef<Commands.Member> member, long process, String reason, Cause cause)
             implements Control, Commands.Deployment {}
 
     /**
@@ -184,17 +175,15 @@ public sealed interface Control {
      *
      * @param process of the member's slots, as in {@link Host}
      * @param table the increasing version of this address table
-     * @param wire the run's wire version
-     * @param keys from wire version 3 on: the keys of {@link Host} again, which show that the server has sent this message
-     * @param pairs from wire version 3 on: for each node, the key that this member shares with the node's member
+     * @param keys the keys of {@link Host} again, which show that the server has sent this message
+     * @param pairs for each node, the key that this member shares with the node's member
      */
     record Begin(
             long session,
             long process,
             long table,
-            int wire,
-            @JsonSetter(nulls = Nulls.AS_EMPTY) List<Long> keys,
-            @JsonSetter(nulls = Nulls.AS_EMPTY) List<Long> pairs,
+            List<Long> keys,
+            List<Long> pairs,
             Map<Integer, ActorRef<Commands.Node>> nodes,
             ActorRef<Commands.Deployment> stage)
             implements Control, Commands.Member {}
@@ -206,14 +195,12 @@ public sealed interface Control {
      * Member to server: the nodes that the member holds, possibly none.
      *
      * @param process the nodes' process; arbitrary if there are no nodes
-     * @param wires the wire versions with which the nodes can go on
-     * @param hasFolder whether a member without nodes has a checkpoint of the run on its disk. Releases up to c86f3c81 do not say so
+     * @param hasFolder whether a member without nodes has a checkpoint of the run on its disk
      */
     record Held(
             ActorRef<Commands.Member> member,
             long process,
             Map<Integer, ActorRef<Commands.Node>> nodes,
-            FrameVersions wires,
             boolean hasFolder)
             implements Control, Commands.Deployment {}
 
@@ -244,21 +231,6 @@ public sealed interface Control {
         public Dismiss(int exitCode, String reason) {
             this(exitCode, reason, exitCode == 0 ? DismissalCause.FINISHED : DismissalCause.OTHER);
         }
-
-        /** An earlier release sends no cause, and a later release may send an unknown one. */
-        @JsonCreator
-        static Dismiss decoded(
-                @JsonProperty("exitCode") int exitCode,
-                @JsonProperty("reason") String reason,
-                @JsonProperty("cause") @JsonSetter(nulls = Nulls.AS_EMPTY) String cause) {
-            return new Dismiss(
-                    exitCode,
-                    reason,
-                    Stream.of(DismissalCause.values())
-                            .filter(known -> known.name().equals(cause))
-                            .findFirst()
-                            .orElseGet(() -> StoredText.dismissal(exitCode, reason)));
-        }
     }
 
     /** Client to member: complete this experiment with the member's description of the model. */
@@ -268,11 +240,7 @@ public sealed interface Control {
     record Resolved(boolean completed, String text) implements Control {
         /** For a question that this member has declined. */
         public ClusterException exception(String member) {
-            return new ClusterException(
-                    ClusterException.BAD_INPUT,
-                    "member " + member + " declined: " + text,
-                    true,
-                    StoredText.cause(text));
+            return ClusterException.badInput("member " + member + " declined: " + text);
         }
     }
 

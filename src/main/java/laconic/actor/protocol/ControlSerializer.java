@@ -51,7 +51,7 @@ public final class ControlSerializer extends SerializerWithStringManifest {
                 .create("jackson-cbor", Optional.of(factory))
                 .enable(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES)
                 .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
-                // A later release may send additional fields.
+                // The message of another release must be read, so that its sender learns why it is refused.
                 .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
     }
 

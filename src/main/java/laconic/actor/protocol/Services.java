@@ -1,25 +1,19 @@
 package laconic.actor.protocol;
 
-import akka.actor.typed.internal.receptionist.DefaultServiceKey;
 import akka.actor.typed.receptionist.ServiceKey;
 
-/**
- * The Akka receptionist keys under which a cluster's servers and hosting members are registered. Akka compares the keys' type names between
- * members, so these names must stay as in release 4b8f47a.
- */
+/** The Akka receptionist keys under which a cluster's servers and hosting members are registered. */
 public final class Services {
 
-    public static final ServiceKey<Commands.Server> SERVERS = key("server", "ServerActor");
+    public static final ServiceKey<Commands.Server> SERVERS =
+            ServiceKey.create(Commands.Server.class, "laconic-server");
 
     /** Members that host workers. */
-    public static final ServiceKey<Commands.Member> WORKERS = key("worker", "MemberActor");
+    public static final ServiceKey<Commands.Member> WORKERS =
+            ServiceKey.create(Commands.Member.class, "laconic-worker");
 
     /** Members that host peers. */
-    public static final ServiceKey<Commands.Member> PEERS = key("peer", "MemberActor");
+    public static final ServiceKey<Commands.Member> PEERS = ServiceKey.create(Commands.Member.class, "laconic-peer");
 
     private Services() {}
-
-    private static <T> ServiceKey<T> key(String name, String type) {
-        return new DefaultServiceKey<>("laconic-" + name, "laconic.actor." + type + "$Command");
-    }
 }

@@ -4,6 +4,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Consumer;
+import laconic.node.Report.Finished.Cause;
 
 /**
  * The state machine by which a cluster member creates, starts and stops the nodes that servers ask it to host. {@link Placement} is the
@@ -21,7 +22,7 @@ public final class Hosting<S, N> {
         void hosted(S deployment, long process, N nodes);
 
         /** Replies that the nodes cannot be hosted. */
-        void declined(S deployment, long process, String reason);
+        void declined(S deployment, long process, String reason, Cause cause);
 
         /** Replies that the nodes have this address table and have started. */
         void begun(S deployment, long table);
@@ -108,7 +109,7 @@ public final class Hosting<S, N> {
         }
         if (known == null && sessions.size() >= SESSIONS_MAX) {
             effects.full();
-            effects.declined(deployment, process, "it hosts nodes of " + SESSIONS_MAX + " runs already");
+            effects.declined(deployment, process, "it hosts nodes of " + SESSIONS_MAX + " runs already", Cause.OTHER);
             return;
         }
         end(session);
@@ -128,12 +129,12 @@ public final class Hosting<S, N> {
         effects.changed();
     }
 
-    public void onCreationFailed(long session, long process, String reason) {
+    public void onCreationFailed(long session, long process, String reason, Cause cause) {
         Session<S, N> known = sessions.get(session);
         if (known != null && known.process == process) {
             sessions.remove(session);
             effects.watch(session, known.deployment, null);
-            effects.declined(known.deployment, process, reason);
+            effects.declined(known.deployment, process, reason, cause);
         }
     }
 

@@ -12,7 +12,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import laconic.network.ClusterException;
-import laconic.network.frame.FrameVersions;
+import laconic.node.Report.Finished.Cause;
 import laconic.node.event.Count;
 
 /**
@@ -80,7 +80,6 @@ public final class Placement<M, N> {
 
     private Phase phase;
     private BitSet reachable = new BitSet();
-    private FrameVersions wires;
     private long process;
     private long table;
     private String waitsFor;
@@ -109,7 +108,6 @@ public final class Placement<M, N> {
         roster = new Roster<>(order);
         open = new OpenRequests<>(effects::ask);
         surplus = new SurplusMembers<>(terms.most(), roster, name, effects);
-        wires = terms.wires();
         // Process and table numbers must differ from those of earlier servers.
         process = (long) terms.term() << Integer.SIZE;
         table = process;
@@ -226,27 +224,20 @@ public final class Placement<M, N> {
         }
     }
 
-    /**
-     * Handles a member's reply to a recall: the slots that it holds, possibly none.
-     *
-     * @param theirs the wire versions with which the nodes can go on
-     */
-    public void held(M member, long number, Map<Integer, N> there, FrameVersions theirs) {
+    /** Handles a member's reply to a recall: the slots that it holds, possibly none. */
+    public void held(M member, long number, Map<Integer, N> there) {
         boolean asked = open.isExpectedReply(member, Recall.class, 0);
         if (asked) {
             open.remove(member);
         }
         if (!there.isEmpty() && !processes.containsKey(member)) { // otherwise the member has newer nodes by now
-            boolean usable =
-                    phase == Phase.RECALLING && asked && !wires.and(theirs).none();
-            if (usable && recalling.found(member, there.keySet(), terms.n())) {
+            if (phase == Phase.RECALLING && asked && recalling.found(member, there.keySet(), terms.n())) {
                 effects.seating()
                         .onSeated(
                                 name.apply(member),
                                 there.keySet().stream().sorted().toList());
                 processes.put(member, number);
                 nodes.putAll(there);
-                narrow(member, theirs);
             } else {
                 effects.release(member);
             }
@@ -317,20 +308,15 @@ public final class Placement<M, N> {
     }
 
     /** Handles a member's reply that it hosts the slots of this process. */
-    public void hosted(M member, long number, Map<Integer, N> there, FrameVersions theirs) {
+    public void hosted(M member, long number, Map<Integer, N> there) {
         if (!open.isExpectedReply(member, Host.class, number)
                 || !((Host) open.of(member)).slots.containsAll(there.keySet())) {
-            return;
-        }
-        if (wires.and(theirs).none()) {
-            declined(member, number, "wire versions differ: " + theirs + " there, " + wires + " in this run");
             return;
         }
         open.remove(member);
         roster.confirm(member);
         boolean again = !Collections.disjoint(nodes.keySet(), there.keySet());
         nodes.putAll(there);
-        narrow(member, theirs);
         if (phase == Phase.RUNNING) {
             effects.notice(effects.nameOf(name.apply(member)) + " runs " + Roster.workers(there.keySet())
                     + (again || !terms.grows() ? " again" : ""));
@@ -351,19 +337,8 @@ public final class Placement<M, N> {
         }
     }
 
-    /** Restricts the run's wire versions to those that the member supports. */
-    private void narrow(M member, FrameVersions theirs) {
-        FrameVersions all = wires.and(theirs);
-        if (all.newest() < wires.newest()) {
-            effects.notice("the run speaks wire version " + all.newest() + ", the newest of "
-                    + effects.nameOf(name.apply(member)));
-        }
-        wires = all;
-    }
-
     private void beginAll() {
         enter(Phase.BEGINNING, setupTimeout, "the machines did not begin in time");
-        wires = wires.after(wires.newest());
         table++;
         effects.connect(nodes);
         roster.hosts().forEach(this::begin);
@@ -371,11 +346,6 @@ public final class Placement<M, N> {
 
     private void begin(M member) {
         open.ask(member, new Begin(process(member), table), now);
-    }
-
-    /** The wire versions that the run can use. It speaks the newest. */
-    public FrameVersions wires() {
-        return wires;
     }
 
     /** The node addresses, by slot. */
@@ -393,14 +363,14 @@ public final class Placement<M, N> {
     }
 
     /** Handles a member's refusal to host slots. */
-    public void declined(M member, long number, String why) {
+    public void declined(M member, long number, String why, Cause cause) {
         if (!open.isExpectedReply(member, Host.class, number)) {
             return;
         }
         open.remove(member);
         String reason = effects.nameOf(name.apply(member)) + " declined: " + why;
         if (phase != Phase.RUNNING && recalling.slots() == 0) {
-            end(ClusterException.BAD_INPUT, reason);
+            end(ClusterException.BAD_INPUT, reason, cause);
             return;
         }
         effects.notice(reason);
@@ -518,8 +488,12 @@ public final class Placement<M, N> {
     }
 
     private void end(int exitCode, String reason) {
+        end(exitCode, reason, Cause.OTHER);
+    }
+
+    private void end(int exitCode, String reason, Cause cause) {
         phase = Phase.OVER;
         open.clear();
-        effects.end(exitCode, reason);
+        effects.end(exitCode, reason, cause);
     }
 }

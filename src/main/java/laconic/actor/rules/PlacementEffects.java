@@ -3,6 +3,7 @@ package laconic.actor.rules;
 import java.util.BitSet;
 import java.util.Map;
 import laconic.network.routing.MemberNames;
+import laconic.node.Report.Finished.Cause;
 
 /** The actions that a {@link Placement} triggers. */
 public interface PlacementEffects<M, N> {
@@ -48,5 +49,5 @@ public interface PlacementEffects<M, N> {
     void notice(String text);
 
     /** Ends a run that cannot start or continue. */
-    void end(int exitCode, String reason);
+    void end(int exitCode, String reason, Cause cause);
 }

@@ -2,7 +2,6 @@ package laconic.actor.rules;
 
 import java.time.Duration;
 import java.util.BitSet;
-import laconic.network.frame.FrameVersions;
 
 /**
  * The run's requirements for its {@link Placement}.
@@ -15,7 +14,6 @@ import laconic.network.frame.FrameVersions;
  * @param resumes whether members may still hold nodes of the run
  * @param known how many members the previous server had; 0 if unknown
  * @param lost the slots that were already lost under the previous server
- * @param wires the wire versions that this server supports
  * @param timeout how long to wait for members
  * @param most the largest number of members of a cluster for one run, at least {@code members}; 0 in a permanent cluster
  */
@@ -28,7 +26,6 @@ public record PlacementTerms(
         boolean resumes,
         int known,
         BitSet lost,
-        FrameVersions wires,
         Duration timeout,
         int most) {
 

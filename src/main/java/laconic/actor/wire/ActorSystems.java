@@ -50,7 +50,6 @@ public final class ActorSystems {
             throw cannotListen("the cluster", bindHost, bindPort, e);
         }
         checkTransport(settings, host, bindHost);
-        AkkaSettings.versions(settings);
         AkkaInternals.check();
         CompletableFuture<Void> attached = new CompletableFuture<>();
         Behavior<Void> first = Behaviors.setup(context -> {

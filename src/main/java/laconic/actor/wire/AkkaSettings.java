@@ -8,8 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import laconic.actor.protocol.Addresses;
-import laconic.network.ClusterException;
-import laconic.network.frame.FrameVersions;
+import laconic.network.Release;
 import laconic.network.tls.TlsEngines;
 import laconic.process.Timeouts;
 
@@ -38,9 +37,6 @@ public final class AkkaSettings {
     /** In {@code laconic join}: the first machine's address as the user knows it. */
     public static final String SERVER_NAME = "laconic.server-name";
 
-    /** An object with the oldest and the newest of {@link FrameVersions}, which narrows {@link FrameVersions#OURS}. */
-    static final String WIRE = "laconic.wire";
-
     private AkkaSettings() {}
 
     /** For one JVM without a network. */
@@ -61,6 +57,7 @@ public final class AkkaSettings {
                 Map.entry(
                         "akka.cluster.failure-detector.acceptable-heartbeat-pause",
                         Timeouts.current().heartbeat()),
+                Map.entry(ReleaseChecker.KEY, Integer.toString(Release.NUMBER)),
                 Map.entry("akka.cluster.roles", List.of(role))));
         List<String> addresses = seeds.stream().map(Addresses::address).toList();
         return ConfigFactory.load(own.withFallback(given)
@@ -123,26 +120,9 @@ public final class AkkaSettings {
         return address.replaceAll("[.:]", "-") + "." + domain;
     }
 
-    /** @throws ClusterException if the settings name wire versions that this program does not support */
-    public static FrameVersions versions(Config settings) throws ClusterException {
-        FrameVersions ours = FrameVersions.OURS;
-        FrameVersions configured =
-                new FrameVersions(settings.getInt(WIRE + ".oldest"), settings.getInt(WIRE + ".newest"));
-        if (configured.oldest() < ours.oldest() || configured.newest() > ours.newest() || configured.none()) {
-            throw ClusterException.badInput(
-                    "wire versions " + configured + " were asked for; this program speaks " + ours);
-        }
-        return configured;
-    }
-
     /** The address on which a member listens. It may differ from the name by which others reach it. */
     public static String bindHost(Config settings) {
         String bound = settings.getString("akka.remote.artery.bind.hostname");
         return bound.isEmpty() ? settings.getString("akka.remote.artery.canonical.hostname") : bound;
-    }
-
-    /** The number of this release, as the other members see it. */
-    public static String release() {
-        return ConfigFactory.parseResources("laconic-cluster.conf").getString("akka.cluster.app-version");
     }
 }

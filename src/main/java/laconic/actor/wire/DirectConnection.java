@@ -75,7 +75,7 @@ final class DirectConnection {
     }
 
     private String closedByMember() {
-        return opened.isDone() ? "the member has closed it" : "the member has refused it, or is of another release";
+        return opened.isDone() ? "the member has closed it" : "the member has refused it";
     }
 
     private void onHeartbeat(byte heartbeat, TcpConnection tcp) throws IOException {

@@ -46,7 +46,6 @@ public final class DirectPort implements Extension {
     /** The heartbeat byte that a receiver sends. The first heartbeat accepts the connection. */
     static final int HEARTBEAT = 1;
 
-    /** The last byte is the version. Earlier releases have 2 and 3, and use Akka with this one. */
     private static final int GREETING = 'L' << 24 | 'b' << 16 | 'l' << 8 | 4;
 
     private static final ExtensionId<DirectPort> ID = new ExtensionId<>() {
@@ -65,7 +64,7 @@ public final class DirectPort implements Extension {
     private static final Logger LOG = LoggerFactory.getLogger("laconic.cluster");
     private static final int GREETING_BYTES_MAX = 1 << 12;
 
-    /** @param sender empty in the greeting of another release, or with another key */
+    /** @param sender empty in an unknown greeting, or with another key */
     private record Greeting(boolean hasKey, String sender) {}
 
     private final long key = new SecureRandom().nextLong() >>> 1;

@@ -124,7 +124,7 @@ final class NodeBuilder {
             Node node = worker(number, process, returning, watch);
             return experiment.hasLoop() ? withLoop(node, number, process, returning) : node;
         }
-        boolean everyModel = trial.isAlone() || experiment.sendsModel();
+        boolean everyModel = trial.isAlone() || !experiment.hasScript();
         Node hub = hub(returning ? process : 0);
         if (experiment.hasLoop()) {
             Calibration calibration =
@@ -252,7 +252,7 @@ final class NodeBuilder {
     }
 
     private RemoteEvaluation remote() {
-        return experiment.sendsModel()
+        return !experiment.hasScript()
                 ? RemoteEvaluation.SENDING
                 : new RemoteEvaluation(
                         false,

@@ -95,11 +95,6 @@ final class RangeRules {
             throw range.refuse("is needed for " + dimension + " parameters, such as range = " + defaultRange(dimension)
                     + (why == null ? "" : "; but " + why.getMessage()));
         }
-        if (experiment.hasScript() && experiment.sendsModel() && dimension * Double.BYTES > ARRAY_BYTES_MAX) {
-            throw settings.get(ExperimentKeys.EVALUATE)
-                    .place(ExperimentKeys.SEND_MODEL)
-                    .refuse("must be false for " + dimension + " parameters");
-        }
     }
 
     /** The method for the coordinates {@code from} … {@code to} − 1. The recipe must include all computed values. */

@@ -455,7 +455,7 @@ public final class Trial implements NodeFactory {
 
     /** Whether every worker has a replica of every slice, so that the slices send no model to their hub. */
     boolean workersHoldSlices() {
-        return !experiment.sendsModel()
+        return experiment.hasScript()
                 && experiment.participation().fraction() == 1
                 && !slices().methods().get(0).modelStreams().isEmpty();
     }
@@ -473,7 +473,7 @@ public final class Trial implements NodeFactory {
 
     @Override
     public boolean cancelSoon() {
-        return !experiment.sendsModel() && !host.cancelled().getAndSet(true);
+        return experiment.hasScript() && !host.cancelled().getAndSet(true);
     }
 
     /** Whether the scripts run on this machine. */

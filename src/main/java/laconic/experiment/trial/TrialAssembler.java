@@ -82,7 +82,6 @@ final class TrialAssembler {
                 experiment.preset().isPresent(),
                 scripts,
                 experiment.range() == 0 ? ScriptSetup.RANGE : Math.min(experiment.range(), ScriptSetup.RANGE),
-                experiment.sendsModel(),
                 experiment.evaluateEvery(),
                 experiment.wire());
         Problems.Made made = part.entry().builder().make(part.settings(), given);

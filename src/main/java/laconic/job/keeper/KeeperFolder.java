@@ -34,9 +34,7 @@ public final class KeeperFolder implements KeeperCall {
         REPORT,
         /** A part's name and a {@link Parcel} follow, which replaces that part. */
         STORE,
-        /** The answer is the {@link #BACKUP}, which may be empty. Only machines of release c86f3c81 ask so. */
-        RESTORE,
-        /** Whether the workers' files are wanted follows. The answer is the backup, also of a stopped run. */
+        /** Whether the workers' files are wanted follows. The answer is the {@link #BACKUP}, which may be empty. */
         FETCH,
         /** The answer is a {@link Keeper.Stock}. */
         STOCK,
@@ -142,7 +140,6 @@ public final class KeeperFolder implements KeeperCall {
                 case STATUS -> {}
                 case REPORT -> onReport(KeeperWire.status(in.readUTF()));
                 case STORE -> store(in.readUTF(), in);
-                case RESTORE -> sendBackup(name -> !status().isFinal(), out);
                 case FETCH -> {
                     boolean withWorkers = in.readBoolean();
                     sendBackup(name -> withWorkers || !name.startsWith(BackupFormat.WORKERS), out);

@@ -9,8 +9,8 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
+import laconic.actor.host.Program;
 import laconic.experiment.BadInputException;
-import laconic.node.event.Wording;
 import laconic.store.RunLocks;
 import laconic.store.RunRecord;
 import laconic.store.WorkerFolders;
@@ -48,7 +48,8 @@ public record KeptRun(Path folder) {
     /** Records that this machine takes part. Refuses a former first machine, which would mix its checkpoint with a later one. */
     public void begin(RunRecord.Command command, String experiment, String first) {
         if (record().hasLeft(first) && WorkerFolders.hasTraining(folder)) {
-            throw new BadInputException(whereItWent() + Wording.FORMER_FIRST);
+            throw new BadInputException(
+                    whereItWent() + "; --new on the first machine begins another run", new Program.FormerFirst());
         }
         record().describe(command, experiment);
         record().begin(first);

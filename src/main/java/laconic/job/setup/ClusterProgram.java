@@ -13,13 +13,13 @@ import java.util.stream.Stream;
 import laconic.actor.host.InjectedFaults;
 import laconic.actor.host.LocalClient;
 import laconic.actor.host.Program;
-import laconic.actor.wire.AkkaSettings;
 import laconic.experiment.BadInputException;
 import laconic.experiment.Experiment;
 import laconic.experiment.trial.Trial;
 import laconic.experiment.trial.WorkerStorage;
 import laconic.job.training.ExperimentOptions;
 import laconic.method.GossipMethod;
+import laconic.network.Release;
 import laconic.network.routing.Endpoint;
 import laconic.network.routing.ServerEndpoint;
 import laconic.node.ScriptQuestion;
@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
 public class ClusterProgram implements Program.Assembler {
 
     /**
-     * The oldest release with bit-identical results. Members with the same value may share a run and resume each other's runs.
+     * The oldest release with bit-identical results. Servers with the same value resume each other's runs.
      * Set it to the new version whenever the bits of messages or models change.
      */
     private static final String COMPUTES_AS = "0.1";
@@ -218,7 +218,7 @@ public class ClusterProgram implements Program.Assembler {
             contract.put(Program.EXTENSIONS, trial.extensionCode());
         }
         if (trial.experiment().hasLoop()) {
-            contract.put(Program.RELEASE, AkkaSettings.release());
+            contract.put(Program.RELEASE, Integer.toString(Release.NUMBER));
         }
         return contract;
     }

@@ -22,7 +22,7 @@ import laconic.process.Scripts;
  */
 public final class TrainingCheck implements Program.Survey {
 
-    /** How long a member waits for the question before it starts a script. A server of an earlier release never asks. */
+    /** How long a member waits for the question before it starts a script. The server of {@code laconic node} never asks. */
     private static final long QUESTION_SECONDS = 10;
 
     private static final int ANSWER_MAX = 500;

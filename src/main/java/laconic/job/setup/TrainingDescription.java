@@ -1,7 +1,6 @@
 package laconic.job.setup;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -49,13 +48,7 @@ public record TrainingDescription(
     /** Keys whose value may be a path. A member also finds such a file by its name. */
     private static final Pattern PATHS = Pattern.compile("problem\\.(data|test|start|split-file)|.*\\.file");
 
-    /** A later release may send additional fields. */
-    private static final ObjectMapper JSON =
-            new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
-
-    public TrainingDescription {
-        overrides = overrides == null ? List.of() : overrides; // Earlier releases send none.
-    }
+    private static final ObjectMapper JSON = new ObjectMapper();
 
     /** @param script the experiment's on this machine; null for none */
     static TrainingDescription of(MemberRange members, Experiment experiment, Script script) {

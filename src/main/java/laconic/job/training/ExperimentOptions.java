@@ -37,8 +37,8 @@ public final class ExperimentOptions {
      * Matches an override that sets the method, or assumes one server and rounds of known length. {@code slice-shares} does neither. The
      * automatic settings have thousands of short rounds, so {@code stop.rounds} would end the training at once.
      */
-    private static final String OF_ROUNDS = "\\s*(" + METHOD
-            + "|preset|local|participation|mode|slices|fragments|stop\\b.*rounds|evaluate\\b.*send-model)\\b.*";
+    private static final String OF_ROUNDS =
+            "\\s*(" + METHOD + "|preset|local|participation|mode|slices|fragments|stop\\b.*rounds)\\b.*";
 
     /** Matches the further overrides that turned the automatic settings off up to release c86f3c81. */
     private static final String FORMERLY_OF_ROUNDS = "\\s*(stop|evaluate|keep)\\b.*";

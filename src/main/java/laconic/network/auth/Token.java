@@ -29,7 +29,7 @@ public final class Token {
     private static final int FINGERPRINT_BYTES = 32;
     private static final String PREFIX = "lac1_";
 
-    /** Such a token has the addresses of all machines that may lead. Earlier releases refuse it. */
+    /** Such a token has the addresses of all machines that may lead. */
     private static final String ELECTION_PREFIX = "lac2_";
 
     /** Such a token is for one name. After the fingerprint it has the peers' secret, whether the run has an election, and the name. */

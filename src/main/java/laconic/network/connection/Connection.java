@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
 import laconic.compress.coding.Sha256;
+import laconic.network.Release;
 import laconic.network.auth.TlsIdentity;
 import laconic.network.socket.Lifetime;
 import laconic.network.socket.TcpConnection;
@@ -55,7 +56,7 @@ public final class Connection implements AutoCloseable {
         }
     }
 
-    /** The order is the format. */
+    /** The order is the format. Other releases read {@link #OTHER_RELEASE}, so it keeps its place. */
     private enum Verdict {
         WELCOME,
         WRONG_SECRET,
@@ -94,8 +95,7 @@ public final class Connection implements AutoCloseable {
             case WRONG_SECRET ->
                 throw new Refused(
                         "does not accept the token: copy it again from the line that laconic join --invite has printed");
-            case OTHER_RELEASE ->
-                throw new Refused("runs another release of Laconic: install the same one on all machines");
+            case OTHER_RELEASE -> throw new Refused(Release.OTHER);
             case UNKNOWN_LINK -> throw new UnknownLink();
             case REMOVED -> throw new Removed();
         };

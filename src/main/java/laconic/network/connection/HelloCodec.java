@@ -4,6 +4,7 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.util.Optional;
+import laconic.network.Release;
 import laconic.network.auth.Pass;
 import laconic.network.auth.Token;
 import laconic.network.connection.Hello.Purpose;
@@ -12,11 +13,7 @@ import laconic.network.connection.Hello.Route;
 /** The bytes of a {@link Hello}. All kinds have the same fields. */
 final class HelloCodec {
 
-    /** The last byte is the version. Earlier releases have 1 to 6. */
-    private static final int GREETING = 'L' << 24 | 's' << 16 | 't' << 8 | 7;
-
-    /** This version has a {@link Route}. Only runs with an election use it. */
-    private static final int ROUTED_GREETING = GREETING + 1;
+    private static final int GREETING = 'L' << 24 | 's' << 16 | 't' << 8 | Release.NUMBER;
 
     private record Fields(String name, long number, int port, Route route) {}
 
@@ -24,7 +21,7 @@ final class HelloCodec {
 
     static void write(Hello hello, DataOutputStream out) throws IOException {
         Fields fields = fields(hello);
-        out.writeInt(fields.route == null ? GREETING : ROUTED_GREETING);
+        out.writeInt(GREETING);
         out.write(hello.pass().secret());
         out.write(hello.pass().kind().ordinal());
         out.writeUTF(hello.pass().machine());
@@ -32,6 +29,7 @@ final class HelloCodec {
         out.write(hello.purpose().ordinal());
         out.writeLong(fields.number);
         out.writeShort(fields.port);
+        out.writeBoolean(fields.route != null);
         if (fields.route != null) {
             out.writeUTF(fields.route.peer());
             out.writeByte(fields.route.place());
@@ -48,8 +46,7 @@ final class HelloCodec {
 
     /** The result is empty if the bytes are of another release. */
     static Optional<Hello> read(DataInputStream in) throws IOException {
-        int greeting = in.readInt();
-        if (greeting != GREETING && greeting != ROUTED_GREETING) {
+        if (in.readInt() != GREETING) {
             return Optional.empty();
         }
         byte[] secret = in.readNBytes(Token.SECRET_BYTES);
@@ -58,7 +55,7 @@ final class HelloCodec {
         Purpose purpose = Connection.readKind(in, Purpose.values());
         long number = in.readLong();
         int port = in.readUnsignedShort();
-        Route route = greeting == GREETING ? null : new Route(in.readUTF(), in.readByte());
+        Route route = in.readBoolean() ? new Route(in.readUTF(), in.readByte()) : null;
         if (purpose == Purpose.ELECTION && route == null) {
             throw new IOException("an election's greeting has no addresses");
         }

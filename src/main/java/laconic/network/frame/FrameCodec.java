@@ -13,11 +13,11 @@ import laconic.node.SliceMessage;
 
 /**
  * Encodes the nodes' messages as checksummed binary frames, and decodes them. Each value has one byte string, and no other string decodes,
- * except that an event may also have the form of an earlier release.
+ * except that a report may also have a form that servers' logs have stored.
  *
  * <p>A frame is: version and kind (one byte), hub − sender (varint), the fields, CRC-32C over the seal and all of it. The seal is the
- * session's number; from version 2 on it is that number xor the node's key, between the hub and a node. From version 3 on it
- * is that number xor the key of their members, between two other nodes. Numbers that follow from others
+ * session's number xor a key: the node's key between the hub and a node, and the key of their members between two other
+ * nodes. Numbers that follow from others
  * most of the time are written as differences: versions and acknowledged rounds from the message's round, increments' rounds likewise. In a
  * steady run a frame has at most 28 bytes besides its payloads (hub below 2^14 nodes, two streams, a million rounds).
  */
@@ -25,6 +25,9 @@ public final class FrameCodec {
 
     /** The most nodes that a run on a cluster may have: one control message names them all. */
     public static final int NODES_MAX = 4_000;
+
+    /** A server's log stores the frames of reports, so these must stay readable in this version. */
+    private static final int VERSION = 2;
 
     private static final int NOBODY = -1;
     private static final int KIND_BITS = 5;
@@ -73,9 +76,7 @@ public final class FrameCodec {
     private final int hub;
     private final long[] keys;
     private final AtomicLong segmented = new AtomicLong();
-    /** The wire version in a frame's first byte. */
-    private volatile int version = FrameVersions.KEYED;
-    /** See {@link NodeKeys#pairs}; empty below version 3. */
+    /** See {@link NodeKeys#pairs}; empty if nodes send only to the hub. */
     private volatile List<Long> pairs = List.of();
 
     /**
@@ -93,21 +94,15 @@ public final class FrameCodec {
         this.keys = IntStream.rangeClosed(0, hub).mapToLong(keys).toArray();
     }
 
-    /** Sets the only wire version that this codec writes and accepts. */
-    public void speak(int agreed) {
-        speak(agreed, List.of());
-    }
-
-    /** Sets the wire version for a member, with the keys of {@link NodeKeys#pairs}. */
-    public void speak(int agreed, List<Long> pairKeys) {
-        version = Math.min(agreed, FrameVersions.KEYED);
+    /** Gives a member's codec the keys of {@link NodeKeys#pairs}. */
+    public void setPairKeys(List<Long> pairKeys) {
         pairs = List.copyOf(pairKeys);
     }
 
     /** The secret number that the checksum covers, besides the frame itself, between a node here and another node. */
     private long seal(int here, int other) {
         int node = Math.min(here, other);
-        if (version < FrameVersions.KEYED || node < 0) {
+        if (node < 0) {
             return session;
         }
         if (Math.max(here, other) == hub) {
@@ -236,7 +231,7 @@ public final class FrameCodec {
     }
 
     private FrameWriter start(FrameWriter out, Kind kind, int from) {
-        return out.u8(version << KIND_BITS | kind.ordinal()).varint(hub - from);
+        return out.u8(VERSION << KIND_BITS | kind.ordinal()).varint(hub - from);
     }
 
     /** Decodes a frame to the hub or to the client. Invalid bytes cause no other exception than {@link DecodeException}. */
@@ -262,8 +257,8 @@ public final class FrameCodec {
     /** @param sender of the segments that are read; {@link #NOBODY} for a frame */
     private Envelope decode(FrameReader in, Segments segments, int sender) throws DecodeException {
         int first = in.u8();
-        if (first >>> KIND_BITS != version) {
-            throw new DecodeException("a frame of version " + (first >>> KIND_BITS) + ", not " + version);
+        if (first >>> KIND_BITS != VERSION) {
+            throw new DecodeException("a frame of version " + (first >>> KIND_BITS) + ", not " + VERSION);
         }
         int kind = first & (1 << KIND_BITS) - 1;
         int distance = in.number();
@@ -297,7 +292,7 @@ public final class FrameCodec {
     private Message inner(int from, FrameReader in) throws DecodeException {
         int first = in.u8();
         Kind kind = KINDS[first & (1 << KIND_BITS) - 1];
-        boolean fits = first >>> KIND_BITS == version && kind != Kind.SLICES && in.number() == hub - from;
+        boolean fits = first >>> KIND_BITS == VERSION && kind != Kind.SLICES && in.number() == hub - from;
         Message message = fits ? message(kind, from, in) : null;
         if (message == null) {
             throw new DecodeException("a slice's frame has no message of its sender");
@@ -352,7 +347,7 @@ public final class FrameCodec {
         };
     }
 
-    /** A float64 model follows an empty float32 model, so that all other requests keep the bytes of earlier releases. */
+    /** A float64 model follows an empty float32 model, so that no other request needs a flag. */
     private static Message evaluationRequest(FrameReader in) throws DecodeException {
         Message.EvaluationRequest request = new Message.EvaluationRequest(in.varint(), in.floats());
         if (request.hasModel() || !in.hasMore()) {

@@ -17,30 +17,25 @@ import laconic.node.Report;
 import laconic.node.Row;
 import laconic.node.event.RunEvent;
 
-/** Encodes and decodes the reports of a run, so that they can be sent to another process. */
+/** Encodes and decodes the reports of a run, for another process and for a server's log. Logs of earlier releases have sentences in place of some types. */
 final class ReportFrames {
 
     /** Added to the outcome of a run whose end has the model's digest in place of the model. */
     private static final int DIGEST = 8;
 
-    /** The kind of a warning that travels as its sentence. Runs without a training loop have such warnings, and may mix releases. */
-    private static final int SENTENCE = 2;
+    /** The bits of an outcome, or of an incident's kind. Above them is a cause's number plus one, or 0 in the log of an earlier release. */
+    private static final int KIND_BITS = 5;
 
-    /** The kind of an event that travels as a record. {@link StoredText#event} reads the lower kinds. */
+    private static final int KIND_MASK = (1 << KIND_BITS) - 1;
+
+    /** The kind of every new event. {@link StoredText#event} reads the lower kinds. */
     private static final int RECORD = 6;
 
     private ReportFrames() {}
 
     static void script(Report.Script script, FrameWriter out) {
-        RunEvent event = script.event();
-        boolean isSentence = event instanceof RunEvent.Trouble
-                && !(event instanceof RunEvent.Batches || event instanceof RunEvent.LostState);
-        out.varint(isSentence ? SENTENCE : RECORD).varint(script.worker()).varint(script.round());
-        if (isSentence) {
-            out.varint(0).text(event.text());
-        } else {
-            out.blob(Records.encode(RunEvent.class, event));
-        }
+        out.varint(RECORD).varint(script.worker()).varint(script.round());
+        out.blob(Records.encode(RunEvent.class, script.event()));
     }
 
     static Report.Script script(FrameReader in) throws DecodeException {
@@ -97,19 +92,18 @@ final class ReportFrames {
 
     static void result(Message.EvaluationResult result, FrameWriter out) {
         Evaluator.Evaluation at = result.at();
-        out.varint(result.round()).blob(result.file());
+        out.varint(result.round());
         further(at.further(), out.float64(at.loss()).float64(at.gradNormSq()).float64(at.accuracy()));
     }
 
     static Message.EvaluationResult result(FrameReader in) throws DecodeException {
         long round = in.varint();
-        byte[] file = in.blob();
         return new Message.EvaluationResult(
-                round, new Evaluator.Evaluation(in.float64(), in.float64(), in.float64(), further(in)), file);
+                round, new Evaluator.Evaluation(in.float64(), in.float64(), in.float64(), further(in)));
     }
 
     static void incident(Report.Incident incident, FrameWriter out) {
-        out.varint(incident.kind().ordinal()).varint(incident.node());
+        out.varint(withCause(incident.kind().ordinal(), incident.cause())).varint(incident.node());
         out.zigzag(incident.round()).text(incident.detail());
         if (incident.nanos() != 0) {
             out.varint(incident.nanos());
@@ -118,7 +112,7 @@ final class ReportFrames {
 
     static void finished(Report.Finished finished, FrameWriter out) {
         OptionalLong digest = finished.knownDigest();
-        out.varint(finished.outcome().ordinal() + (digest.isPresent() ? DIGEST : 0))
+        out.varint(withCause(finished.outcome().ordinal() + (digest.isPresent() ? DIGEST : 0), finished.cause()))
                 .text(finished.reason());
         if (digest.isPresent()) {
             out.fixed64(digest.getAsLong());
@@ -172,7 +166,8 @@ final class ReportFrames {
     }
 
     static Report.Incident incident(FrameReader in) throws DecodeException {
-        Report.Incident.Kind kind = in.choice(Report.Incident.Kind.values());
+        int code = in.number();
+        Report.Incident.Kind kind = constant(Report.Incident.Kind.values(), code & KIND_MASK);
         int node = in.number();
         long round = in.zigzag();
         String detail = in.text();
@@ -181,23 +176,39 @@ final class ReportFrames {
         if (hasTime && nanos == 0) {
             throw new DecodeException("an incident at no time");
         }
-        boolean isLoss = kind == Report.Incident.Kind.WORKER_LOST || kind == Report.Incident.Kind.PEER_LOST;
-        return new Report.Incident(kind, node, round, detail, nanos, isLoss && StoredText.isLoopOver(detail));
+        Report.Incident.Cause cause =
+                code <= KIND_MASK ? StoredText.cause(kind, detail) : causeIn(code, Report.Incident.Cause.values());
+        return new Report.Incident(kind, node, round, detail, nanos, cause);
     }
 
     static Report.Finished finished(FrameReader in) throws DecodeException {
-        int kind = in.number();
-        if ((kind & ~DIGEST) >= Report.Outcome.values().length) {
-            throw new DecodeException("there is no outcome " + kind);
-        }
-        Report.Outcome outcome = Report.Outcome.values()[kind & ~DIGEST];
+        int code = in.number();
+        Report.Outcome outcome = constant(Report.Outcome.values(), code & KIND_MASK & ~DIGEST);
         String reason = in.text();
-        OptionalLong digest = kind >= DIGEST ? OptionalLong.of(in.fixed64()) : OptionalLong.empty();
+        OptionalLong digest = (code & DIGEST) != 0 ? OptionalLong.of(in.fixed64()) : OptionalLong.empty();
         Ranges model = digest.isPresent() ? Ranges.NONE : Ranges.of(in.vector());
         List<Report.Absent> absent = new ArrayList<>();
         while (in.hasMore()) {
             absent.add(new Report.Absent(in.number(), in.varint()));
         }
-        return new Report.Finished(outcome, reason, model, absent, digest, StoredText.cause(reason));
+        Report.Finished.Cause cause =
+                code <= KIND_MASK ? StoredText.cause(reason) : causeIn(code, Report.Finished.Cause.values());
+        return new Report.Finished(outcome, reason, model, absent, digest, cause);
+    }
+
+    private static int withCause(int kind, Enum<?> cause) {
+        return (cause.ordinal() + 1) << KIND_BITS | kind;
+    }
+
+    private static <E extends Enum<E>> E causeIn(int code, E[] causes) throws DecodeException {
+        return constant(causes, (code >> KIND_BITS) - 1);
+    }
+
+    private static <E extends Enum<E>> E constant(E[] all, int number) throws DecodeException {
+        if (number >= all.length) {
+            throw new DecodeException(
+                    "there is no " + all[0].getDeclaringClass().getSimpleName() + " " + number);
+        }
+        return all[number];
     }
 }

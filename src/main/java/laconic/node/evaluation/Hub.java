@@ -199,7 +199,7 @@ public final class Hub {
             fetched = -1;
             return false;
         }
-        boolean lacksFile = fetched != rounds && schedule.remote().files() != RemoteEvaluation.Files.ATTACHED;
+        boolean lacksFile = fetched != rounds && schedule.remote().files() != RemoteEvaluation.Files.NONE;
         boolean due = evaluated != rounds ? met != null || isScheduled(rounds, out) : met != null && lacksFile;
         if (schedule.evaluator() == null && due) {
             requestEvaluation(rounds, stamped(rounds, counts, out), available, out);
@@ -280,7 +280,7 @@ public final class Hub {
             return true;
         }
         boolean wanted = switch (schedule.remote().files()) {
-            case ATTACHED -> false;
+            case NONE -> false;
             case KEPT ->
                 met
                         || row.round() == evaluated
@@ -292,7 +292,7 @@ public final class Hub {
             evaluation.fetch(node, result, out);
             return false;
         }
-        return complete(result, Chunks.of(List.of(result.file())), out);
+        return complete(result, Chunks.of(List.of()), out);
     }
 
     /** Reports an evaluation. A round that is evaluated again, for its file alone, gets no second row. */

@@ -23,19 +23,19 @@ public record RemoteEvaluation(
 
     /** Which evaluations bring a model file to the hub. */
     public enum Files {
-        /** Only those whose {@link laconic.node.Message.EvaluationResult} carries the file. The hub fetches no file. */
-        ATTACHED,
+        /** No evaluation. */
+        NONE,
         /** The last one, and those that {@link laconic.node.ModelRetention} names. */
         KEPT,
         /** Every evaluation, because no network is between the hub and the node. */
         ALL
     }
 
-    /** The model goes to a node, and its file comes back. */
+    /** For a hub that needs no replica of the model. */
     public static final RemoteEvaluation SENDING = withoutFetching(true);
 
     public static RemoteEvaluation withoutFetching(boolean sendsModel) {
-        return new RemoteEvaluation(sendsModel, Files.ATTACHED, true, null, () -> false, false);
+        return new RemoteEvaluation(sendsModel, Files.NONE, true, null, () -> false, false);
     }
 
     /** A copy that sends the model as float64. */

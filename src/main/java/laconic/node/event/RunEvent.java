@@ -3,7 +3,7 @@ package laconic.node.event;
 import java.util.List;
 import java.util.Locale;
 
-/** What a {@link laconic.node.Report.Script} tells of a run. A server's log stores these records by their names, so a changed record needs a new name. Released formats also store the sentences in the constants, so those cannot change. */
+/** What a {@link laconic.node.Report.Script} tells of a run. A server's log stores these records by their names, so a changed record needs a new name. Run directories and earlier logs also store the sentences in the constants, so those cannot change. */
 public sealed interface RunEvent
         permits RunEvent.Output,
                 RunEvent.Bar,

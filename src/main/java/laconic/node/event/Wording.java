@@ -1,6 +1,6 @@
 package laconic.node.event;
 
-/** Parts of sentences that cannot change. Earlier releases decide by them, and {@code laconic.compat} reads them in released formats. */
+/** Parts of sentences that cannot change. {@code laconic.compat} reads them in run directories and in the logs of earlier servers. */
 public final class Wording {
 
     /** Separates who has left from why. */
@@ -10,11 +10,7 @@ public final class Wording {
     public static final String EARLY = "ended early";
     public static final String INTERRUPTED = "interrupted";
     public static final String TRAINING_OVER = "the training is over and its model is saved";
-    public static final String FIRST_STOPPED = "the first machine was stopped";
-    public static final String ONLY_FOR_LOOPS = "a run chooses its settings only for a script";
-
-    /** The end of the sentence with which a machine refuses a former first machine. */
-    public static final String FORMER_FIRST = "; --new on the first machine begins another run";
+    public static final String REMOVED = "its machine was removed";
 
     private Wording() {}
 }

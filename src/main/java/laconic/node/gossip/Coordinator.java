@@ -393,7 +393,13 @@ public abstract class Coordinator implements Node {
     private void lose(int peer, String why, Outbox out) {
         if (live().get(peer)) {
             lost.set(peer);
-            out.report(new Report.Incident(Report.Incident.Kind.PEER_LOST, peer, round(), why, 0, left.get(peer)));
+            out.report(new Report.Incident(
+                    Report.Incident.Kind.PEER_LOST,
+                    peer,
+                    round(),
+                    why,
+                    0,
+                    Report.Incident.Cause.ofLoss(left.get(peer))));
         }
     }
 

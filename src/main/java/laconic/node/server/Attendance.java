@@ -68,7 +68,13 @@ final class Attendance {
     }
 
     private static Report.Incident loss(int worker, long round, Round.Absence why) {
-        return new Report.Incident(Report.Incident.Kind.WORKER_LOST, worker, round, why.detail(), 0, why.hasLeft());
+        return new Report.Incident(
+                Report.Incident.Kind.WORKER_LOST,
+                worker,
+                round,
+                why.detail(),
+                0,
+                Report.Incident.Cause.ofLoss(why.hasLeft()));
     }
 
     /** The lost workers, ascending. */

@@ -314,7 +314,7 @@ public final class SlicedHubNode implements Node {
     }
 
     private void release(int slice, long round, Outbox out) {
-        send(slice, new Message.EvaluationResult(round, NO_EVALUATION, new byte[0]), out);
+        send(slice, new Message.EvaluationResult(round, NO_EVALUATION), out);
     }
 
     private void send(int slice, Message message, Outbox out) {

@@ -163,7 +163,7 @@ final class MachinesJob {
         Evaluator.Evaluation none = new Evaluator.Evaluation(0, 0, Double.NaN);
         Node rounds = new EvaluatingNode(
                 new SlicedNode(setup, number, loop, 1, false, WorkerDisk.NONE),
-                (request, held) -> () -> new Message.EvaluationResult(request.round(), none, new byte[0]),
+                (request, held) -> () -> new Message.EvaluationResult(request.round(), none),
                 plan);
         return new LoopNode(rounds, plan, number, 1, false, true, Chunks::inMemory, (whole, calls) -> {
             loop.peers().connect(calls);

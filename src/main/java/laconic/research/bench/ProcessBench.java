@@ -47,8 +47,7 @@ public final class ProcessBench {
                 ScriptSetup setup = new ScriptSetup(1, 1, ScriptSetup.Split.CONTIGUOUS, false);
                 Script script = Scripts.beside(directory).script("nothing.py", List.of());
                 try (ModelProcesses processes = new ModelProcesses(script, setup, 1, ModelProcess.TIMEOUT, List.of())) {
-                    ServedModel worker =
-                            new ServedModel(processes, new ScriptEvaluator(processes, 1, false, false), 0, 0, 0);
+                    ServedModel worker = new ServedModel(processes, new ScriptEvaluator(processes, 1, false), 0, 0, 0);
                     double[] x = new double[d];
                     double[] into = new double[d];
                     double asked = median(k -> {

@@ -20,7 +20,6 @@ import laconic.node.Column;
 import laconic.node.Evaluator;
 import laconic.node.Message;
 import laconic.node.evaluation.AsyncEvaluator;
-import laconic.script.channel.JsonChannel;
 import laconic.script.vector.Parameters;
 import laconic.script.vector.StoredVector;
 import laconic.store.ExportFolder;
@@ -39,7 +38,6 @@ public final class ScriptEvaluator {
     private final ModelDescription model;
     private final int rows;
     private final boolean peers;
-    private final boolean attachesModel;
     private final Map<Integer, Newest> newest = new ConcurrentSkipListMap<>();
 
     /** A worker's last answer: its parameters, the resulting state, and the metrics. */
@@ -49,14 +47,12 @@ public final class ScriptEvaluator {
      * @param processes whose first process has completed its handshake
      * @param rows the most rows of the training set, and of the test set, that an evaluation uses
      * @param peers whether each worker has its own model, which is evaluated too
-     * @param attachesModel whether each evaluation result includes the model file
      */
-    public ScriptEvaluator(ModelProcesses processes, int rows, boolean peers, boolean attachesModel) {
+    public ScriptEvaluator(ModelProcesses processes, int rows, boolean peers) {
         this.processes = processes;
         model = processes.begun().join();
         this.rows = rows;
         this.peers = peers;
-        this.attachesModel = attachesModel;
     }
 
     /** Whether the parameters of the workers' requests are retained, so that their arrays must not be reused. */
@@ -137,12 +133,9 @@ public final class ScriptEvaluator {
         CompletableFuture<Map<String, Double>> test =
                 model.test() == 0 ? train : asker.ask(request(ScriptRequest.Evaluate.Part.TEST));
         CompletableFuture<Map<String, Double>> own = evaluatePeers();
-        CompletableFuture<byte[]> file = attachesModel
-                ? exportModel(processes.range(), asker).thenApply(LargeModel::toBytes)
-                : CompletableFuture.completedFuture(JsonChannel.NO_BYTES);
         return CompletableFuture.allOf(train, test, own)
                 .thenApply(done -> evaluation(train.join(), test.join(), own.join()))
-                .thenCombine(file, (at, bytes) -> new Message.EvaluationResult(round, at, bytes));
+                .thenApply(at -> new Message.EvaluationResult(round, at));
     }
 
     /** Sends requests about one fixed model to a process. */

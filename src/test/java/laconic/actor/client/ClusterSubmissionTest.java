@@ -17,8 +17,8 @@ import laconic.actor.wire.AkkaSettings;
 import laconic.actor.wire.FrameSender;
 import laconic.actor.wire.TransportMessage;
 import laconic.network.ClusterException;
+import laconic.network.Release;
 import laconic.network.frame.FrameCodec;
-import laconic.network.frame.FrameVersions;
 import laconic.node.Report;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -47,7 +47,7 @@ class ClusterSubmissionTest {
                 return ClusterSubmission.begun(
                         blockingClient,
                         false,
-                        client -> new Control.Submit("x", 1, false, FrameVersions.OURS, client, ""),
+                        client -> new Control.Submit("x", 1, false, Release.NUMBER, client, ""),
                         notices::add);
             } catch (ClusterException | InterruptedException e) {
                 throw new CompletionException(e);
@@ -64,11 +64,11 @@ class ClusterSubmissionTest {
     private void found(ActorRef<Commands.Server> there) {
         contact.expectMessageClass(Control.Find.class, LIMIT)
                 .client()
-                .tell(new Control.Found(List.of(there), List.of()));
+                .tell(new Control.Found(List.of(there), List.of(), Release.NUMBER));
     }
 
     private Control.Started started() {
-        return new Control.Started(SESSION, FrameVersions.OURS.newest(), false, -1, "x", run.getRef());
+        return new Control.Started(SESSION, false, -1, "x", run.getRef());
     }
 
     @Test
@@ -107,6 +107,19 @@ class ClusterSubmissionTest {
         found(successor.getRef());
         successor.expectMessageClass(Control.Submit.class, LIMIT).client().tell(started());
         assertThat(begun.join().session()).isEqualTo(SESSION);
+    }
+
+    @Test
+    void refusesAClusterOfAnotherRelease() {
+        server.expectMessageClass(Control.Submit.class, LIMIT);
+        server.stop();
+        contact.expectMessageClass(Control.Find.class, LIMIT)
+                .client()
+                .tell(new Control.Found(List.of(), List.of(), Release.NUMBER + 1));
+
+        assertThatThrownBy(begun::join)
+                .cause()
+                .hasMessage("the cluster runs another release of Laconic: install the same one on all machines");
     }
 
     @Test

@@ -51,7 +51,7 @@ class SenderRulesTest {
     void theHubsMessagesDoNotPassBetweenWorkersWrappedOrBare() {
         for (Message message : List.of(
                 new SliceMessage.Assignment(1, 0, new BitSet(), List.of(), List.of(), new BitSet()),
-                new Message.EvaluationResult(0, new Evaluator.Evaluation(0, 0, 0), new byte[0]),
+                new Message.EvaluationResult(0, new Evaluator.Evaluation(0, 0, 0)),
                 new Message.Fetch(0, 0))) {
             assertThat(SenderRules.toWorker(message)).isFalse();
             assertThat(SenderRules.toWorker(new SliceMessage.Addressed(0, 1, message)))

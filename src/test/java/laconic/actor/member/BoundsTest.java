@@ -30,8 +30,8 @@ import laconic.actor.wire.Reassembler;
 import laconic.actor.wire.TrafficMeter;
 import laconic.actor.wire.TransportMessage;
 import laconic.actor.wire.Transports;
+import laconic.network.Release;
 import laconic.network.frame.FrameCodec;
-import laconic.network.frame.FrameVersions;
 import laconic.network.tls.RateLimiter;
 import laconic.node.Message;
 import laconic.node.Node;
@@ -93,14 +93,12 @@ class BoundsTest {
                 new LivePage("server", "test"),
                 new MemberReservations<>(),
                 Duration.ofSeconds(60),
-                FrameVersions.OURS,
                 null,
                 0)));
         List<TestProbe<Commands.Submit>> clients = Stream.generate(() -> KIT.<Commands.Submit>createTestProbe())
                 .limit(1_000)
                 .toList();
-        clients.forEach(
-                client -> server.tell(new Control.Submit("x", 1, false, FrameVersions.OURS, client.getRef(), "")));
+        clients.forEach(client -> server.tell(new Control.Submit("x", 1, false, Release.NUMBER, client.getRef(), "")));
         // A thousand take a hundred seconds at this rate.
         TestProbe<Commands.Submit> last = clients.get(clients.size() - 1);
         assertThat(last.expectMessageClass(Control.Rejected.class, Duration.ofMinutes(1))
@@ -117,12 +115,7 @@ class BoundsTest {
         Program program =
                 Programs.program(HUB, false, new TreeMap<>(), (number, process, returning, watch) -> new Idle());
         ActorRef<Commands.Member> member = KIT.spawn(MemberActor.create(
-                Services.WORKERS,
-                text -> program,
-                metrics,
-                new LivePage("worker", "0"),
-                FrameVersions.OURS,
-                Members.NO_RECOVERY));
+                Services.WORKERS, text -> program, metrics, new LivePage("worker", "0"), Members.NO_RECOVERY));
         for (int session = 0; session < 8; session++) {
             TestProbe<Commands.Deployment> deployment = KIT.createTestProbe();
             member.tell(host(session, deployment));
@@ -139,37 +132,22 @@ class BoundsTest {
     }
 
     @Test
-    void memberThatInsistsOnVersionThreeTakesTablesOnlyWithItsKeys() {
+    void memberTakesTablesOnlyWithItsKeys() {
         Program program =
                 Programs.program(HUB, false, new TreeMap<>(), (number, process, returning, watch) -> new Idle());
         ActorRef<Commands.Member> member = KIT.spawn(MemberActor.create(
-                Services.WORKERS,
-                text -> program,
-                metrics,
-                new LivePage("worker", "0"),
-                new FrameVersions(3, 3),
-                Members.NO_RECOVERY));
+                Services.WORKERS, text -> program, metrics, new LivePage("worker", "0"), Members.NO_RECOVERY));
         TestProbe<Commands.Deployment> deployment = KIT.createTestProbe();
         member.tell(host(0, deployment));
         deployment.expectMessageClass(Control.Hosted.class);
-        member.tell(new Control.Begin(0, 0, 9, 3, List.of(2L), List.of(), Map.of(), deployment.getRef()));
-        member.tell(new Control.Begin(0, 0, 8, 2, List.of(), List.of(), Map.of(), deployment.getRef()));
-        member.tell(new Control.Begin(0, 0, 1, 3, List.of(1L), List.of(), Map.of(), deployment.getRef()));
+        member.tell(new Control.Begin(0, 0, 9, List.of(2L), List.of(), Map.of(), deployment.getRef()));
+        member.tell(new Control.Begin(0, 0, 8, List.of(), List.of(), Map.of(), deployment.getRef()));
+        member.tell(new Control.Begin(0, 0, 1, List.of(1L), List.of(), Map.of(), deployment.getRef()));
         assertThat(deployment.expectMessageClass(Control.Begun.class).table()).isEqualTo(1);
     }
 
     private static Control.Host host(long session, TestProbe<Commands.Deployment> deployment) {
-        return new Control.Host(
-                session,
-                "x",
-                List.of(0),
-                List.of(1L),
-                0,
-                false,
-                false,
-                Map.of(),
-                FrameVersions.OURS,
-                deployment.getRef());
+        return new Control.Host(session, "x", List.of(0), List.of(1L), 0, false, false, Map.of(), deployment.getRef());
     }
 
     /** A node that takes no notice of anything. */

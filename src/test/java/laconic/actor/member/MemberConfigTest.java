@@ -83,8 +83,7 @@ class MemberConfigTest {
         MemberConfig config = MemberConfig.read(Path.of("cluster-config", role + ".conf"));
         assertThat(config.role().configName()).isEqualTo(role);
         var akka = AkkaSettings.member(config.akka(), role, config.host(), config.port(), config.seeds());
-        assertThat(akka.getString("akka.cluster.downing-provider-class"))
-                .isEqualTo(laconic.actor.KeepServer.class.getName());
+        assertThat(akka.getString("akka.cluster.downing-provider-class")).isEqualTo(MemberRemoval.class.getName());
         assertThat(akka.getBoolean("akka.actor.allow-java-serialization")).isFalse();
         assertThat(akka.getString("akka.remote.artery.transport")).isEqualTo("tcp");
         assertThat(akka.getStringList("akka.cluster.seed-nodes")).isEqualTo(List.of("akka://laconic@127.0.0.1:2551"));

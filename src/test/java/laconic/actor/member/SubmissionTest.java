@@ -15,7 +15,7 @@ import laconic.actor.protocol.Control;
 import laconic.actor.rules.MemberReservations;
 import laconic.actor.web.LivePage;
 import laconic.actor.wire.AkkaSettings;
-import laconic.network.frame.FrameVersions;
+import laconic.network.Release;
 import laconic.report.metrics.NodeMetrics;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
@@ -32,11 +32,11 @@ class SubmissionTest {
     }
 
     private static Control.Submit submit(ActorRef<Commands.Submit> client) {
-        return new Control.Submit("x", 1, false, FrameVersions.OURS, client, "");
+        return new Control.Submit("x", 1, false, Release.NUMBER, client, "");
     }
 
     @Test
-    void serverRepeatsItsReplyAndStartsNothing() {
+    void neitherARetryNorAClientOfAnotherReleaseStartsARun() {
         AtomicInteger assembled = new AtomicInteger();
         NodeMetrics metrics = new NodeMetrics("server", "test", NodeMetrics.Limits.DEFAULT);
         ActorRef<Commands.Server> server = KIT.spawn(ServerActor.create(new RunActor.Host(
@@ -50,10 +50,11 @@ class SubmissionTest {
                 new LivePage("server", "test"),
                 new MemberReservations<>(),
                 LIMIT,
-                FrameVersions.OURS,
                 null,
                 0)));
         TestProbe<Commands.Submit> client = KIT.createTestProbe();
+        server.tell(new Control.Submit("x", 1, false, Release.NUMBER - 1, client.getRef(), ""));
+        client.expectMessage(LIMIT, new Control.Rejected(2, "the cluster " + Release.OTHER, false));
         server.tell(submit(client.getRef()));
         Control.Started lost = client.expectMessageClass(Control.Started.class, LIMIT);
         server.tell(submit(client.getRef()));

@@ -31,8 +31,8 @@ import laconic.actor.wire.AkkaSettings;
 import laconic.actor.wire.TransportMessage;
 import laconic.actor.wire.TransportSerializer;
 import laconic.network.ClusterException;
-import laconic.network.frame.FrameVersions;
 import laconic.node.DismissalCause;
+import laconic.node.Report.Finished.Cause;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import scala.util.Try;
@@ -69,11 +69,11 @@ class SerializationTest {
         Map<Integer, ActorRef<Commands.Node>> nodes = Map.of(3, ref(), 4, ref());
         return List.of(
                 new Control.Find(ref()),
-                new Control.Found(List.of(ref()), List.of(member, ref())),
-                new Control.Submit("name = \"ü\"\n", 4, true, new FrameVersions(1, 2), client, "10.0.0.1:7"),
-                new Control.Resume(-3, 40, new FrameVersions(1, 2), client),
-                new Control.Started(Long.MIN_VALUE, 2, true, -1, "name = x", run),
-                new Control.Rejected(2, "data = a9a.txt: there is no such file", true),
+                new Control.Found(List.of(ref()), List.of(member, ref()), 9),
+                new Control.Submit("name = \"ü\"\n", 4, true, 9, client, "10.0.0.1:7"),
+                new Control.Resume(-3, 40, 9, client),
+                new Control.Started(Long.MIN_VALUE, true, -1, "name = x", run),
+                new Control.Rejected(2, "data = a9a.txt: there is no such file", true, Cause.FORMER_FIRST),
                 new Control.ListRuns(ref()),
                 new Control.Cancel(5, ref()),
                 new Control.Runs(ref(), List.of(new Run(5, "a", true, "round 7", 60))),
@@ -87,13 +87,12 @@ class SerializationTest {
                         true,
                         false,
                         Map.of("data", "77"),
-                        new FrameVersions(1, 2),
                         deployment),
-                new Control.Hosted(member, 5, nodes, new FrameVersions(1, 1)),
+                new Control.Hosted(member, 5, nodes),
                 new Control.Recall(9, deployment),
-                new Control.Held(member, 5, nodes, new FrameVersions(2, 2), true),
-                new Control.Declined(member, 5, "data differs"),
-                new Control.Begin(7, 5, 1L << 40, 3, List.of(-1L), List.of(5L, 6L), nodes, deployment),
+                new Control.Held(member, 5, nodes, true),
+                new Control.Declined(member, 5, "data differs", Cause.FORMER_FIRST),
+                new Control.Begin(7, 5, 1L << 40, List.of(-1L), List.of(5L, 6L), nodes, deployment),
                 new Control.RunStatus(7, 5, "{\"round\":7}", deployment),
                 new Control.Released(member, 5),
                 new Control.Begun(member, 8),
@@ -102,7 +101,7 @@ class SerializationTest {
                 new Control.Resolved(false, "it runs no scripts"),
                 new Control.Echo(new byte[] {1, -2}, 5, link),
                 new Control.Echoed(new byte[] {3}),
-                new Control.Dismiss(3, "the server's member was stopped"),
+                new Control.Dismiss(3, "the server's member was stopped", DismissalCause.STOPPED),
                 new Control.End(7, true));
     }
 
@@ -138,66 +137,18 @@ class SerializationTest {
     }
 
     @Test
-    void aSubmissionOfAnEarlierReleaseNamesNoFirstMember() throws Exception {
-        Control.Submit submit = new Control.Submit("x", 1, false, FrameVersions.OURS, ref(), "10.0.0.1:7");
-        int serializer = SERIALIZATION.findSerializerFor(submit).identifier();
+    void theAnswerOfAnotherReleaseIsReadSoThatItCanBeRefused() throws Exception {
+        Control.Found found = new Control.Found(List.of(), List.of(), 9);
+        int serializer = SERIALIZATION.findSerializerFor(found).identifier();
         CBORMapper cbor = new CBORMapper();
         ObjectNode fields =
-                (ObjectNode) cbor.readTree(SERIALIZATION.serialize(submit).get());
-        assertThat(fields.remove("first")).isNotNull();
+                (ObjectNode) cbor.readTree(SERIALIZATION.serialize(found).get());
+        assertThat(fields.put("later", 1).remove("release")).isNotNull();
 
         assertThat(SERIALIZATION
                         .deserialize(cbor.writeValueAsBytes(fields), serializer, "")
                         .get())
-                .isEqualTo(new Control.Submit("x", 1, false, FrameVersions.OURS, submit.client(), ""));
-    }
-
-    @Test
-    void onlyADismissalWithoutAKnownCauseIsReadByItsSentence() throws Exception {
-        Control.Dismiss dismiss = new Control.Dismiss(3, "the first machine was stopped", DismissalCause.STOPPED);
-        int serializer = SERIALIZATION.findSerializerFor(dismiss).identifier();
-        CBORMapper cbor = new CBORMapper();
-        ObjectNode fields =
-                (ObjectNode) cbor.readTree(SERIALIZATION.serialize(dismiss).get());
-        assertThat(throughBytes(dismiss)).isEqualTo(dismiss);
-        assertThat(fields.fieldNames()).toIterable().contains("exitCode", "reason", "cause");
-
-        for (ObjectNode other : List.of(fields.deepCopy().put("cause", "LATER"), fields.<ObjectNode>without("cause"))) {
-            assertThat(SERIALIZATION
-                            .deserialize(cbor.writeValueAsBytes(other), serializer, "")
-                            .get())
-                    .isEqualTo(new Control.Dismiss(3, dismiss.reason(), DismissalCause.INTERRUPTED));
-        }
-    }
-
-    @Test
-    void aTableOfAnEarlierReleaseHasNoKeys() throws Exception {
-        Control.Begin begin = new Control.Begin(7, 5, 1, 2, List.of(), List.of(), Map.of(), ref());
-        int serializer = SERIALIZATION.findSerializerFor(begin).identifier();
-        CBORMapper cbor = new CBORMapper();
-        ObjectNode fields =
-                (ObjectNode) cbor.readTree(SERIALIZATION.serialize(begin).get());
-        fields.remove(List.of("keys", "pairs"));
-
-        assertThat(SERIALIZATION
-                        .deserialize(cbor.writeValueAsBytes(fields), serializer, "")
-                        .get())
-                .isEqualTo(begin);
-    }
-
-    @Test
-    void aMemberOfAnEarlierReleaseNamesNoFolder() throws Exception {
-        Control.Held held = new Control.Held(ref(), -1, Map.of(), FrameVersions.OURS, false);
-        int serializer = SERIALIZATION.findSerializerFor(held).identifier();
-        CBORMapper cbor = new CBORMapper();
-        ObjectNode fields =
-                (ObjectNode) cbor.readTree(SERIALIZATION.serialize(held).get());
-        assertThat(fields.remove("hasFolder")).isNotNull();
-
-        assertThat(SERIALIZATION
-                        .deserialize(cbor.writeValueAsBytes(fields), serializer, "")
-                        .get())
-                .isEqualTo(held);
+                .isEqualTo(new Control.Found(List.of(), List.of(), 0));
     }
 
     @Test

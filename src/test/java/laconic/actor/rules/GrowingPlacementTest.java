@@ -24,7 +24,7 @@ class GrowingPlacementTest extends RecordedEffects {
 
     private void start(int least, int most, int term) {
         PlacementTerms terms = new PlacementTerms(
-                4, false, true, least, term, term > 0, most, new BitSet(), WIRES, Duration.ofMinutes(10), most);
+                4, false, true, least, term, term > 0, most, new BitSet(), Duration.ofMinutes(10), most);
         placement = new Placement<>(terms, Comparator.naturalOrder(), member -> member, this, 0);
     }
 
@@ -148,11 +148,11 @@ class GrowingPlacementTest extends RecordedEffects {
         }
         if (request instanceof Placement.Host host) {
             done.add(member + (host.returning() ? " returns as " : " hosts ") + host.slots());
-            answers.add(() -> placement.hosted(member, host.process(), nodes(host.slots()), WIRES));
+            answers.add(() -> placement.hosted(member, host.process(), nodes(host.slots())));
         } else if (request instanceof Placement.Begin begin) {
             answers.add(() -> placement.begun(member, begin.table()));
         } else {
-            answers.add(() -> placement.held(member, 7, nodes(held.getOrDefault(member, List.of())), WIRES));
+            answers.add(() -> placement.held(member, 7, nodes(held.getOrDefault(member, List.of()))));
         }
     }
 

@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import laconic.network.frame.FrameVersions;
+import laconic.node.Report.Finished.Cause;
 
 /**
  * Simulates the placement of a run's slots on members under seeded crashes and lost, duplicated or reordered messages. Members restart
@@ -24,7 +24,6 @@ public final class PlacementSwarm {
 
     private static final long SECOND = 1_000_000_000L;
     private static final long SESSION = 77;
-    private static final FrameVersions WIRES = new FrameVersions(1, 2);
 
     /** The nodes of one process: who is where, as far as they know. */
     private static final class Nodes {
@@ -208,20 +207,20 @@ public final class PlacementSwarm {
         void recall(Server asking) {
             Nodes nodes = hosting.recall(SESSION, asking);
             if (nodes == null) {
-                asking.receive(it -> it.held(this, -1, Map.of(), WIRES));
+                asking.receive(it -> it.held(this, -1, Map.of()));
             } else {
-                asking.receive(it -> it.held(this, nodes.process, nodes.own, WIRES));
+                asking.receive(it -> it.held(this, nodes.process, nodes.own));
             }
         }
 
         @Override
         public void hosted(Server deployment, long process, Nodes nodes) {
-            deployment.receive(it -> it.hosted(this, process, nodes.own, WIRES));
+            deployment.receive(it -> it.hosted(this, process, nodes.own));
         }
 
         @Override
-        public void declined(Server deployment, long process, String reason) {
-            deployment.receive(it -> it.declined(this, process, reason));
+        public void declined(Server deployment, long process, String reason, Cause cause) {
+            deployment.receive(it -> it.declined(this, process, reason, cause));
         }
 
         @Override
@@ -274,17 +273,7 @@ public final class PlacementSwarm {
             name = "hub-" + term;
             placement = new Placement<>(
                     new PlacementTerms(
-                            n,
-                            gossip,
-                            true,
-                            membersMin,
-                            term,
-                            term > 0,
-                            membersMin,
-                            lost,
-                            WIRES,
-                            Duration.ofSeconds(30),
-                            0),
+                            n, gossip, true, membersMin, term, term > 0, membersMin, lost, Duration.ofSeconds(30), 0),
                     Comparator.comparing(member -> member.name),
                     member -> member.name,
                     this,
@@ -382,7 +371,7 @@ public final class PlacementSwarm {
         public void notice(String text) {}
 
         @Override
-        public void end(int exitCode, String reason) {
+        public void end(int exitCode, String reason, Cause cause) {
             ended = reason;
         }
     }

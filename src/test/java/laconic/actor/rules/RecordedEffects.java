@@ -5,14 +5,13 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
-import laconic.network.frame.FrameVersions;
+import laconic.node.Report.Finished.Cause;
 
 /** Records the effects of a {@link Placement} as text. A test overrides those that it answers or ignores. */
 abstract class RecordedEffects implements PlacementEffects<String, String> {
 
-    static final FrameVersions WIRES = FrameVersions.OURS;
-
     final List<String> done = new ArrayList<>();
+    Cause causeOfEnd;
 
     /** A member's answer that it has the nodes of these slots. */
     static Map<Integer, String> nodes(List<Integer> slots) {
@@ -45,7 +44,8 @@ abstract class RecordedEffects implements PlacementEffects<String, String> {
     }
 
     @Override
-    public void end(int exitCode, String reason) {
+    public void end(int exitCode, String reason, Cause cause) {
+        causeOfEnd = cause;
         done.add(reason);
     }
 }

@@ -22,8 +22,7 @@ class ResumePlacementTest extends RecordedEffects {
         for (int slot : lost) {
             slots.set(slot);
         }
-        PlacementTerms terms =
-                new PlacementTerms(4, false, true, 0, 1, true, known, slots, WIRES, Duration.ofSeconds(60), 0);
+        PlacementTerms terms = new PlacementTerms(4, false, true, 0, 1, true, known, slots, Duration.ofSeconds(60), 0);
         Placement<String, String> placement =
                 new Placement<>(terms, Comparator.naturalOrder(), member -> member, this, 0);
         placement.members("worker", Set.of("a", "b"), Set.of("a", "b"));
@@ -31,7 +30,7 @@ class ResumePlacementTest extends RecordedEffects {
     }
 
     private static void held(Placement<String, String> placement, String member, Integer... slots) {
-        placement.held(member, 7, nodes(List.of(slots)), WIRES);
+        placement.held(member, 7, nodes(List.of(slots)));
     }
 
     @Test
@@ -92,7 +91,7 @@ class ResumePlacementTest extends RecordedEffects {
     @Test
     void aContinuedRunGoesToTheMembersThatHaveItsFolder() {
         PlacementTerms terms =
-                new PlacementTerms(2, false, true, 0, 1, true, 4, new BitSet(), WIRES, Duration.ofSeconds(60), 0);
+                new PlacementTerms(2, false, true, 0, 1, true, 4, new BitSet(), Duration.ofSeconds(60), 0);
         Placement<String, String> placement =
                 new Placement<>(terms, Comparator.naturalOrder(), member -> member, this, 0);
         List<String> members = List.of("a", "b", "c", "d");

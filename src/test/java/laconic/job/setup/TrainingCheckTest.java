@@ -203,11 +203,4 @@ class TrainingCheckTest {
         assertThat(started(member).file()).isEqualTo(directory.resolve("second/other.py"));
         assertThat(started(member).arguments()).containsExactly("mine");
     }
-
-    /** An earlier release reads the question as an experiment. */
-    @Test
-    void theQuestionIsNoExperiment() {
-        assertThatThrownBy(() -> new ClusterProgram(true, false, null).resolve(server.question()))
-                .isInstanceOf(BadInputException.class);
-    }
 }

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.util.HexFormat;
 import java.util.Optional;
 import laconic.network.Garbage;
+import laconic.network.Release;
 import laconic.network.auth.Pass;
 import laconic.network.connection.Hello.Purpose;
 import laconic.network.socket.TcpConnection;
@@ -22,17 +23,18 @@ class HelloCodecTest {
 
     @Test
     void greetingsHaveTheirDocumentedBytes() throws IOException {
-        assertBytes(new Hello.Link(PASS, Purpose.BULK, "a", 7, 9, null), "4c737407", "000161 01 0000000000000007 0009");
-        assertBytes(new Hello.Election(PASS, "a", 7, "b", 2), "4c737408", "000161 03 0000000000000007 0000 000162 02");
+        assertBytes(new Hello.Link(PASS, Purpose.BULK, "a", 7, 9, null), "000161 01 0000000000000007 0009 00");
+        assertBytes(new Hello.Election(PASS, "a", 7, "b", 2), "000161 03 0000000000000007 0000 01 000162 02");
         assertBytes(
                 new Hello.Call(PASS, Purpose.STOP, new Hello.Route("b", -1)),
-                "4c737408",
-                "0000 05 0000000000000000 0000 000162 ff");
+                "0000 05 0000000000000000 0000 01 000162 ff");
     }
 
     @Test
-    void theGreetingOfAnEarlierReleaseIsRecognizedByItsFirstBytes() throws IOException {
-        assertThat(read(HexFormat.of().parseHex("4c737401"))).isEmpty();
+    void theGreetingOfAnotherReleaseIsRecognizedByItsFirstBytes() throws IOException {
+        for (int other : new int[] {Release.NUMBER - 1, Release.NUMBER + 1}) {
+            assertThat(read(new byte[] {'L', 's', 't', (byte) other})).isEmpty();
+        }
     }
 
     @Test
@@ -45,8 +47,9 @@ class HelloCodecTest {
         return HelloCodec.read(new DataInputStream(new ByteArrayInputStream(bytes)));
     }
 
-    private static void assertBytes(Hello hello, String version, String fields) throws IOException {
-        byte[] expected = HexFormat.of().parseHex(version + SECRET + "0100016d" + fields.replace(" ", ""));
+    private static void assertBytes(Hello hello, String fields) throws IOException {
+        byte[] expected = HexFormat.of()
+                .parseHex("4c7374%02x".formatted(Release.NUMBER) + SECRET + "0100016d" + fields.replace(" ", ""));
         ByteArrayOutputStream written = new ByteArrayOutputStream();
         HelloCodec.write(hello, new DataOutputStream(written));
 

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -90,9 +91,7 @@ class FrameCodecTest {
                 new Message.EvaluationRequest(1L << 40, new float[] {1.5f, -0.0f, Float.MIN_VALUE}),
                 new Message.EvaluationRequest(3, new float[0], new double[] {0.1, Double.MIN_VALUE}),
                 new Message.EvaluationResult(
-                        50,
-                        new Evaluator.Evaluation(0.5, Double.NaN, 0.75, new TreeMap<>(Map.of("test_loss", 0.6))),
-                        new byte[] {1, 2, 3}),
+                        50, new Evaluator.Evaluation(0.5, Double.NaN, 0.75, new TreeMap<>(Map.of("test_loss", 0.6)))),
                 new Message.Part(
                         50,
                         Ranges.of(state),
@@ -165,6 +164,11 @@ class FrameCodecTest {
                 new Report.RoundClosed(-1, 20, new int[] {0, 3}, 1L << 50, 2, 3),
                 new Report.Evaluated(row),
                 new Report.Script(2, 50, new RunEvent.Exit(7, "train.py ended with exit code 7")),
+                new Report.Script(2, 50, new RunEvent.Warning("Damaged files in a warning make no lost state.")),
+                new Report.Script(2, 50, new RunEvent.SliceLost(1, 2, 3, 4, -1)),
+                new Report.Script(2, 50, new RunEvent.WentBack(3, 1L << 40, RunEvent.WentBack.After.FAILURE)),
+                new Report.Incident(Report.Incident.Kind.PEER_LOST, 4, 12, "", 0, Report.Incident.Cause.END_OF_LOOP),
+                new Report.Incident(Report.Incident.Kind.WORKER_LOST, 4, 12, "", 0, Report.Incident.Cause.REMOVAL),
                 new Report.ModelFile(50, new byte[] {1, 2, 3}),
                 new Report.Finished(
                         Report.Outcome.FAILED,
@@ -172,7 +176,7 @@ class FrameCodecTest {
                         Ranges.NONE,
                         List.of(new Report.Absent(1, 2)),
                         OptionalLong.of(-7),
-                        Report.Finished.Cause.OTHER),
+                        Report.Finished.Cause.AFTER_TRAINING),
                 new Report.Incident(Report.Incident.Kind.GAP, 4, 12, "stream H is at version 9"),
                 new Report.Incident(Report.Incident.Kind.JOINED, 4, 12, "", 1L << 40),
                 new Report.Finished(
@@ -205,6 +209,30 @@ class FrameCodecTest {
             FrameCodec.Envelope envelope = codec.decode(codec.encode(HUB, report));
             assertThat(envelope).isEqualTo(new FrameCodec.Envelope(HUB, null, report));
         }
+    }
+
+    @Test
+    void theSentencesOfAStoredLogGetTheirTypes() throws Exception {
+        String trained = "all workers have left: its training loop is over";
+        int lost = Report.Incident.Kind.WORKER_LOST.ordinal();
+
+        assertThat(stored(11, out -> out.varint(0).text(trained).vector(new double[0])))
+                .isEqualTo(new Report.Finished(Report.Outcome.STOPPED, trained, Report.Finished.Cause.TRAINED));
+        assertThat(stored(10, out -> out.varint(lost).varint(1).zigzag(7).text("its training loop is over")))
+                .isInstanceOfSatisfying(
+                        Report.Incident.class,
+                        it -> assertThat(it.isEndOfLoop()).isTrue());
+        assertThat(stored(10, out -> out.varint(lost).varint(1).zigzag(7).text("its machine was removed")))
+                .isInstanceOfSatisfying(
+                        Report.Incident.class, it -> assertThat(it.isRemoval()).isTrue());
+        assertThat(stored(25, out -> out.varint(2).varint(1).varint(7).varint(0).text("Damaged files in /a")))
+                .isEqualTo(new Report.Script(1, 7, new RunEvent.LostState("Damaged files in /a")));
+    }
+
+    private Report stored(int kind, UnaryOperator<FrameWriter> fields) throws DecodeException {
+        return codec.decode(fields.apply(new FrameWriter().u8(2 << 5 | kind).varint(0))
+                        .sealed(SESSION))
+                .report();
     }
 
     /** Bytes that were written when a row's columns were named one by one. */
@@ -319,8 +347,13 @@ class FrameCodecTest {
                 CompositeBuffer again = envelope.message() != null
                         ? codec.encode(envelope.from(), envelope.message())
                         : codec.encode(envelope.from(), envelope.report());
-                if (envelope.report() instanceof Report.Script) { // An event also has the form of earlier releases.
-                    assertThat(codec.decode(again)).isEqualTo(envelope);
+                // These also have the forms of stored logs.
+                if (envelope.report() instanceof Report.Script
+                        || envelope.report() instanceof Report.Incident
+                        || envelope.report() instanceof Report.Finished) {
+                    assertThat(codec.encode(envelope.from(), codec.decode(again).report())
+                                    .toBytes())
+                            .isEqualTo(again.toBytes());
                 } else {
                     assertThat(again.toBytes()).isEqualTo(changed);
                 }
@@ -456,24 +489,8 @@ class FrameCodecTest {
         assertThatThrownBy(() -> hub.decode(three.encode(4, join))).hasMessageContaining("wrong checksum");
         assertThatThrownBy(() -> three.decode(3, hub.encode(HUB, 4, join))).hasMessageContaining("wrong checksum");
         assertThatThrownBy(() -> hub.decode(three.encode(HUB, join))).hasMessageContaining("wrong checksum");
-        FrameCodec four = new FrameCodec(SESSION, HUB, node -> node == 4 ? keys.applyAsLong(4) : 0);
-        assertThat(four.decode(4, three.encode(3, 4, join)).from())
-                .as("in version 2 peers share the session's seal")
-                .isEqualTo(3);
         assertThat(keys.applyAsLong(3))
                 .isEqualTo(keys.applyAsLong(3))
                 .isNotEqualTo(new NodeKeys(NodeKeys.newSecret()).applyAsLong(3));
-    }
-
-    @Test
-    void onlyTheVersionThatWasAgreedOnIsUnderstood() throws Exception {
-        FrameCodec hub = new FrameCodec(SESSION, HUB, new NodeKeys(NodeKeys.newSecret()));
-        FrameCodec older = new FrameCodec(SESSION, HUB);
-        older.speak(1);
-        Message join = new Message.Join(-9);
-        hub.speak(1);
-        assertThat(hub.decode(older.encode(3, join)).message()).isEqualTo(join);
-        hub.speak(2);
-        assertThatThrownBy(() -> codec.decode(older.encode(3, join))).hasMessage("a frame of version 1, not 2");
     }
 }

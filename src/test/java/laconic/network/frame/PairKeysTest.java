@@ -16,46 +16,29 @@ class PairKeysTest {
 
     private final NodeKeys keys = new NodeKeys(new byte[32]);
 
-    private FrameCodec member(int number, int wire) {
+    private FrameCodec member(int number) {
         List<Integer> own = BLOCKS.get(number);
         FrameCodec codec = new FrameCodec(7, HUB, node -> own.contains(node) ? keys.applyAsLong(node) : 0);
-        codec.speak(wire, wire < 3 ? List.of() : keys.pairs(own, BLOCKS, HUB));
+        codec.setPairKeys(keys.pairs(own, BLOCKS, HUB));
         return codec;
     }
 
     @Test
     void workersOfTwoMembersUnderstandEachOther() throws Exception {
-        assertThat(member(1, 3).decode(2, member(0, 3).encode(1, 2, JOIN)))
-                .isEqualTo(new FrameCodec.Envelope(1, JOIN, null));
-        assertThat(member(0, 3).decode(1, member(1, 3).encode(3, 1, JOIN)))
-                .isEqualTo(new FrameCodec.Envelope(3, JOIN, null));
+        assertThat(member(1).decode(2, member(0).encode(1, 2, JOIN))).isEqualTo(new FrameCodec.Envelope(1, JOIN, null));
+        assertThat(member(0).decode(1, member(1).encode(3, 1, JOIN))).isEqualTo(new FrameCodec.Envelope(3, JOIN, null));
     }
 
     @Test
     void noKeyOfAThirdMemberSealsAFrameInAnotherNodesName() {
-        FrameCodec receiver = member(1, 3);
+        FrameCodec receiver = member(1);
         for (int name : new int[] {0, 1, 3, 5, HUB}) {
-            for (FrameCodec third : List.of(member(2, 3), member(2, 2))) {
+            for (FrameCodec third : List.of(member(2), new FrameCodec(7, HUB))) {
                 for (int key = 0; key <= HUB; key++) {
                     CompositeBuffer frame = third.encode(name, key, JOIN);
                     assertThatThrownBy(() -> receiver.decode(2, frame)).hasMessageContaining("wrong checksum");
                 }
             }
         }
-    }
-
-    @Test
-    void framesForTheHubKeepTheBytesOfVersionTwo() {
-        assertThat(member(0, 3).encode(1, JOIN).toBytes())
-                .startsWith(0x42)
-                .isEqualTo(member(0, 2).encode(1, JOIN).toBytes());
-    }
-
-    @Test
-    void aMemberGoesBackToVersionTwo() throws Exception {
-        FrameCodec receiver = member(1, 3);
-        receiver.speak(2, List.of());
-        assertThat(receiver.decode(2, member(0, 2).encode(1, 2, JOIN)).message())
-                .isEqualTo(JOIN);
     }
 }

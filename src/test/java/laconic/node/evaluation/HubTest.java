@@ -47,7 +47,7 @@ class HubTest {
         for (int round = 0; round < losses.length; round++) {
             assertThat(hub.continues(round, new Row(), nodes(0), out)).isFalse();
             Evaluator.Evaluation at = new Evaluator.Evaluation(losses[round], Double.NaN, Double.NaN);
-            assertThat(hub.onAnswer(0, new Message.EvaluationResult(round, at, new byte[0]), nodes(0), out))
+            assertThat(hub.onAnswer(0, new Message.EvaluationResult(round, at), nodes(0), out))
                     .isTrue();
             assertThat(hub.continues(round, new Row(), nodes(0), out)).isEqualTo(round == 0);
         }

@@ -48,7 +48,12 @@ class LiveRunTest {
         incident(Report.Incident.Kind.WORKER_LOST, 1);
         for (int node : new int[] {0, 2}) {
             live.accept(new Report.Incident(
-                    Report.Incident.Kind.WORKER_LOST, node, 9, "it has left: " + Wording.LOOP_OVER, 0, true));
+                    Report.Incident.Kind.WORKER_LOST,
+                    node,
+                    9,
+                    "it has left: " + Wording.LOOP_OVER,
+                    0,
+                    Report.Incident.Cause.END_OF_LOOP));
         }
 
         assertThat(events())

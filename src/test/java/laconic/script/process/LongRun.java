@@ -192,7 +192,7 @@ final class LongRun {
     private Node evaluating(Node worker) {
         Evaluator.Evaluation none = new Evaluator.Evaluation(0, 0, Double.NaN);
         return new EvaluatingNode(
-                worker, (request, _) -> () -> new Message.EvaluationResult(request.round(), none, new byte[0]), plan);
+                worker, (request, _) -> () -> new Message.EvaluationResult(request.round(), none), plan);
     }
 
     private Node hub(Schedule schedule) {

@@ -184,7 +184,7 @@ final class JobNodes {
         @Override
         public Message answer() {
             return loaded.isDone()
-                    ? new Message.EvaluationResult(round, new Evaluator.Evaluation(0, 0, Double.NaN), new byte[0])
+                    ? new Message.EvaluationResult(round, new Evaluator.Evaluation(0, 0, Double.NaN))
                     : null;
         }
 
