@@ -106,8 +106,9 @@ final class Conclusion {
         kept.map(KeptAtStop::sentence).ifPresent(terminal::notice);
         boolean isWritten = kept.filter(KeptAtStop::isWritten).isPresent();
         DismissalCause cause = isByOwner && isWritten ? DismissalCause.REQUESTED : DismissalCause.ofStop(isWritten);
-        String reason = (isByOwner ? "laconic stop has ended the run" : "the first machine was stopped, and the run with it")
-                + kept.map(each -> "; " + each.sentenceForOthers()).orElse("");
+        String reason =
+                (isByOwner ? "laconic stop has ended the run" : "the first machine was stopped, and the run with it")
+                        + kept.map(each -> "; " + each.sentenceForOthers()).orElse("");
         Ending why = new Ending(ExitCodes.UNFINISHED, cause, reason + continuation());
         return outcome(steps, server.interruptRun(advice()))
                 .thenCompose(outcome -> dismissAll(steps, outcome, why))
