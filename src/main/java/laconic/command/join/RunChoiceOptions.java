@@ -27,7 +27,7 @@ final class RunChoiceOptions {
             names = "--continue",
             description =
                     "With --invite: this machine becomes the first, and continues a run from its checkpoint. That trains a finished run longer,"
-                            + " or replaces a lost first machine. In the second case the run waits for one machine less."
+                            + " or replaces a lost first machine. In the second case a run at its own pace waits for one machine less."
                             + " With data=\"own\" the run also takes a site with more rows, and with more --members a new site."
                             + " With a new invitation, give it to all machines: the first leader continues the run, with standbys.")
     boolean continues;
